@@ -88,6 +88,7 @@ function isBroken(guarantee: SessionGuarantee, history: History): boolean {
     Math.max(-1, ...sourcesOf(all, read).map(({ until }) => until)) < (writeOf(due)?.from ?? -1);
   const missesPast = (read: Access, write: Access, f: string): boolean =>
     before(write, f).some((due) => misses(read, due) || (write.key === read.key && isSame(read, due)));
+  // Whatever a client reads or writes is newer than the other values that it had read before.
   const goesBack = (read: Access, due: Access): boolean =>
     due.key === read.key && due.value !== read.value && before(due, 'read').some((first) => isSame(read, first));
   const f = guarantee.endsWith('writes') ? 'write' : 'read';
@@ -96,7 +97,7 @@ function isBroken(guarantee: SessionGuarantee, history: History): boolean {
     .filter((read) => read.f === 'read' && read.until < Infinity)
     .some((read) =>
       isOfOwn
-        ? before(read, f).some((due) => misses(read, due) || (f === 'read' && goesBack(read, due)))
+        ? before(read, f).some((due) => misses(read, due) || goesBack(read, due))
         : before(read, 'read')
             .flatMap((seen) => writeOf(seen) ?? [])
             .some((write) => missesPast(read, write, f)),

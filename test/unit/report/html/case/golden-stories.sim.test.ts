@@ -33,6 +33,14 @@ const GOLDEN = ALL_SYSTEMS.flatMap(({ name }) => {
 const RAW =
   /\bprocess \d|\boperations? \d|\bobservations? \d|\d µs from|\bnull\b|undefined|\[object|[{}]|\b1\d{9}\b|\bafter the heal\b/;
 
+/** Leaves out the values that a model gave to an assertion. Pages show them as they are, since only the model knows them. */
+function withoutAssertedValues(text: string): string {
+  return text
+    .replaceAll(/(broke the invariant .*?) with \{.*?\}(?=[#A-Z.])/g, '$1')
+    .replaceAll(/ commits .*? at position \d+/g, ' commits an entry')
+    .replaceAll(/(, where \S+ committed) .*?\. src\//g, '$1 another. src/');
+}
+
 /** Kinds of garbled sentences, each of which templates produce easily. */
 const GARBLED: Readonly<Record<string, RegExp>> = {
   'a plural after 1':
@@ -109,8 +117,7 @@ describe.each(GOLDEN.filter((_, index) => index % STRIDE === 0))('the page of %s
   for (const sentence of said) sentences.add(sentence);
 
   test('has no sentence with something undefined', () => {
-    // The values of a broken invariant are shown as they were given, so they may be null.
-    const prose = said.map((sentence) => sentence.replace(/(broke the invariant .*?) with \{.*?\}#/g, '$1#'));
+    const prose = said.map(withoutAssertedValues);
     expect(prose.filter((sentence) => /\[object|undefined|NaN|(?<! as )\bnull\b|\bprocess \d/.test(sentence))).toEqual(
       [],
     );
@@ -137,14 +144,14 @@ describe.each(GOLDEN.filter((_, index) => index % STRIDE === 0))('the page of %s
   test('says in its first sentences what went wrong, and for whom', () => {
     const opening = between(html, '<h1 class="sentence">', '<p class="standing');
     const witness = textOf(between(html, '<p class="witness">', '</p>'));
-    expect(textOf(opening)).not.toMatch(RAW);
+    expect(withoutAssertedValues(textOf(opening))).not.toMatch(RAW);
     expect(witness).toMatch(/^\S.*\.$/s);
     expect(textOf(opening)).not.toContain('is violated:');
   });
 
   test('has a story without raw data, about what the pictures show', () => {
     const story = between(html, '<section aria-labelledby="story"', '</section>');
-    expect(textOf(story)).not.toMatch(RAW);
+    expect(withoutAssertedValues(textOf(story))).not.toMatch(RAW);
     expect(story).toContain('class="verdict-step"');
     const named = everyMatch(between(html, '<p class="witness">', '</p>'), />(T\d+)</g);
     expect(everyMatch(story, /\b(T\d+)\b/g)).toEqual(expect.arrayContaining([...named]));
