@@ -9,7 +9,11 @@ const STEPS = `
 setup_steps=(setup)
 real_time_steps=(live)
 other_steps=(lint types format e2e)
-perform() { echo "performed $1"; [ "$1" != lint ] || echo 'skipped: a corpus'; [ "$1" != "$BROKEN" ]; }
+perform() {
+  echo "performed $1"
+  [ "$1" != lint ] || echo 'skipped: a corpus'
+  [ "$1" != "$BROKEN" ] || { echo "Failed Tests: the diff of $1"; return 1; }
+}
 `;
 
 function repository() {
@@ -52,6 +56,12 @@ test('the summary repeats what a step has skipped', () => {
   const { run, lastOutput } = repository();
   run(['--only', 'lint']);
   expect(lastOutput()).toMatch(/^lint +ok .*\n {2}skipped: a corpus\ntotal: /m);
+});
+
+test('the diff of a failed test is repeated just before the summary', () => {
+  const { run, lastOutput } = repository();
+  run([], 'test');
+  expect(lastOutput()).toMatch(/^Failed Tests: the diff of test\n\nsetup +ok /m);
 });
 
 test.for(['--only lnt', '--only', '--failed', '--only lint --failed', '--ful'])('%s does not pass', (args) => {
