@@ -60,6 +60,13 @@ test.for(['simulated', 'live'])('%s: settle ends although the service never rest
   expect(await probe(context, runner, 'server', ['spin'])).toMatchObject({ observations: [{ reply: {} }] });
 });
 
+test('live: settle waits for a thread that runs although its state is "sleeping"', async (context) => {
+  context.skip(!hasProgram('perl'), 'requires perl');
+  expect(await probe(context, 'live', 'supervised', ['waitpid'])).toMatchObject({
+    observations: [{ calls: 4, effects: 1, reply: {} }],
+  });
+});
+
 test("live: settle waits for the whole reply of a server that uses Nagle's algorithm", async (context) => {
   const routes = Array<string>(10).fill('any');
   expect(await probe(context, 'live', 'nagle', routes)).toMatchObject({

@@ -1,6 +1,6 @@
 import { createHook, executionAsyncResource } from 'node:async_hooks';
 import { subscribe } from 'node:diagnostics_channel';
-import { closeSync, openSync, readdirSync, readSync } from 'node:fs';
+import { closeSync, openSync, readdirSync, readFileSync, readlinkSync, readSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Patience } from '../../runs/patience.ts';
 import { treeOf, unlessExited } from '../../support/processes.ts';
@@ -113,11 +113,20 @@ class Thread {
   }
 
   /** Returns undefined once the thread has exited. */
-  read(name: 'stat' | 'schedstat' | 'children'): string | undefined {
+  read(name: 'stat' | 'schedstat' | 'children' | 'wchan'): string | undefined {
     return unlessExited(() => {
       if (!this.#files.has(name)) this.#files.set(name, openSync(`${this.#folder}/${name}`, 'r'));
       return buffer.toString('latin1', 0, readSync(this.#files.get(name)!, buffer, 0, buffer.length, 0));
     });
+  }
+
+  /**
+   * The state in `stat` can't tell this. A thread marks itself as sleeping before it checks whether it must sleep, and may
+   * work or be preempted in between, as in `waitpid`. It gets a wait channel only once it has left the run queue.
+   */
+  isOnRunQueue(): boolean {
+    // The channel is also 0 for a zombie, and for a thread that we may not inspect. Neither has a readable `cwd`.
+    return this.read('wchan') === '0' && unlessExited(() => readlinkSync(`${this.#folder}/cwd`)) !== undefined;
   }
 
   close(): void {
@@ -125,11 +134,18 @@ class Thread {
   }
 }
 
+/** Some kernels report 0 as every thread's wait channel. Node always has a sleeping thread to try it on. */
+function hasWaitChannels(): boolean {
+  const hasChannel = (id: string): boolean => readFileSync(`/proc/self/task/${id}/wchan`, 'latin1') !== '0';
+  return unlessExited(() => readdirSync('/proc/self/task').some(hasChannel)) === true;
+}
+
 /** Watches all threads of this process and its descendants, except the calling one. */
 class ThreadWatch {
   readonly #own = new Thread(process.pid, process.pid);
   readonly #threads = new Map<number, Thread>();
   readonly #hasProc = this.#own.read('children') !== undefined && /[1-9]/.test(this.#own.read('schedstat') ?? '');
+  readonly #hasWaitChannels = hasWaitChannels();
   #lastBusy: Thread | undefined;
   #scans = 0;
 
@@ -176,7 +192,8 @@ class ThreadWatch {
       const counters = thread.read('schedstat');
       if (!isBusy && counters === thread.counters) continue;
       thread.activeUntilScan = this.#scans + ACTIVE_SCANS;
-      if (isBusy) {
+      // The channel is read after the counters, so that a thread that wakes up in between shows in the next scan.
+      if (isBusy || (this.#hasWaitChannels && thread.isOnRunQueue())) {
         this.#lastBusy = thread;
         break;
       }
