@@ -1,6 +1,6 @@
+import { verdictOnCheck } from '../../src/actions/check/check.ts';
 import { checkGuarantees } from '../../src/checkers/core/claims/check-claim.ts';
 import { labelFindings, labelSource } from '../../src/checkers/core/claims/labels.ts';
-import { overallVerdict } from '../../src/checkers/core/verdict.ts';
 import { measureProgress } from '../../src/checkers/progress/measure-progress.ts';
 import { chooseCheck } from '../../src/cli/check/choose-check.ts';
 import type { System } from '../../src/definition/systems/system.ts';
@@ -46,12 +46,12 @@ export async function checkFile(
     const history = new History(operations, { approximateTime: true, hasRealTime });
     report({ text: `Checking ${countOf(history.invocations.length, 'operation')}` });
     const guarantees = labelFindings(checkGuarantees(history, check.claim), labelSource(history));
-    const verdict = overallVerdict(guarantees.map((one) => one.verdict.verdict));
+    const verdict = verdictOnCheck(check, guarantees);
     report({ text: `Verdict: ${verdict}. Drawing the page` });
     const { spec, claim, rejections } = check;
     const command = commandLine({}, ['check', shellWord(file.name), ...flagsOf(options)]);
     const progress = measureProgress(history, { operations: claim.operations, expectedErrors: rejections });
-    const checked = { name: file.name, history, guarantees, claim, progress, command, ...(spec && { spec }) };
+    const checked = { name: file.name, history, verdict, guarantees, claim, progress, command, ...(spec && { spec }) };
     const hints = guarantees.flatMap((one) => (one.verdict.verdict === 'violated' ? (one.verdict.hints ?? []) : []));
     return {
       verdict,

@@ -1,4 +1,6 @@
 import manifest from '../../package.json' with { type: 'json' };
+import { judgeScore } from '../../src/checkers/core/claims/judge.ts';
+import { scoreRuns } from '../../src/checkers/core/claims/scorecard.ts';
 import type { System } from '../../src/definition/systems/system.ts';
 import { countOf } from '../../src/history/text/plain-text.ts';
 import { STARTUP_MICROS } from '../../src/nemesis/schedules/schedule.ts';
@@ -28,11 +30,12 @@ export async function runOnce(system: System, request: RunRequest, report: Repor
   const caseFile = `${name}.json`;
   const command = isEdited(request) ? caseCommand({}, 'replay', caseFile) : replayCommand({}, request);
   const failure: FailureCase = { caseFile, command, codeVersion: `${manifest.version}+playground`, result, run };
+  const { verdict, caveats = [], notTested } = judgeScore(system.claim, scoreRuns([result]), { isNarrowed: true });
   return {
-    verdict: result.claimResult.verdict,
+    verdict,
     guarantees: result.claimResult.guarantees.map(({ name, verdict }) => ({ name, verdict: verdict.verdict })),
     operations: run.history.invocations.length,
-    notes: result.claimResult.caveats ?? [],
+    notes: notTested === undefined ? caveats : [`Not tested: ${notTested.join(', ')}.`, ...caveats],
     html: await htmlOf(caseContent(failure, system, { isAlone: true })),
     name,
     run: {

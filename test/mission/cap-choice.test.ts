@@ -1,7 +1,7 @@
 // A CAP choice is a claim: a false one fails, one that no run tested does not pass, and a correct design can state its own.
 import { describe, expect, test } from 'vitest';
 import { convergence } from '../../src/checkers/convergence/convergence.ts';
-import { withChoice } from '../../src/checkers/core/claims/choice.ts';
+import { checkChoice } from '../../src/checkers/core/claims/choice.ts';
 import { scoreRuns } from '../../src/checkers/core/claims/scorecard.ts';
 import { describeLimits } from '../../src/definition/systems/claim.ts';
 import type { System } from '../../src/definition/systems/system.ts';
@@ -9,11 +9,13 @@ import { drawPlan } from '../../src/search/plans/draw-plan.ts';
 import { simulatePlan } from '../../src/search/plans/run-plan.ts';
 import { gossipStore, type QuorumDesign, quorumStore } from '../helpers/cap-designs.ts';
 
-/** The verdict of some runs, followed by the guarantees that they violate. */
+/** The verdict of some runs on the CAP choice, followed by the guarantees that they violate. */
 function check(system: System, preset = 'dead-node'): string {
   const seeds = [1, 2, 3, 4, 5, 6, 7];
   const results = seeds.map((seed) => simulatePlan(system, drawPlan(system, { seed, preset, operations: 100 })).result);
-  const { verdict, guarantees } = withChoice(system.claim, scoreRuns(results));
+  const score = scoreRuns(results);
+  const { verdict } = checkChoice(system.claim, score);
+  const { guarantees } = score;
   return [verdict, ...guarantees.flatMap((one) => (one.verdict === 'violated' ? one.name : []))].join(' ');
 }
 

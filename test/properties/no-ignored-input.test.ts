@@ -10,7 +10,7 @@ import { chooseCheck } from '../../src/cli/check/choose-check.ts';
 import type { History } from '../../src/history/history.ts';
 import { HistoryError } from '../../src/history/history-error.ts';
 import { type OperationRecord, readHistory } from '../../src/history/read.ts';
-import type { Check } from '../../src/actions/check/check-types.ts';
+import type { Check } from '../../src/actions/check/check.ts';
 import { CATALOGUE } from '../../src/workloads/catalogue/catalogue.ts';
 import { jsonLinesOf } from '../helpers/calls.ts';
 import { type Sample, SPEC_SAMPLES, WORKLOAD_SAMPLES } from '../helpers/catalogue-samples.ts';

@@ -1,4 +1,5 @@
 import { basename, join } from 'node:path';
+import { judgeScore } from '../../checkers/core/claims/judge.ts';
 import { type Score, scoreRuns } from '../../checkers/core/claims/scorecard.ts';
 import type { Run } from '../../definition/run.ts';
 import { capabilitiesOf } from '../../definition/runners/runner-of.ts';
@@ -123,9 +124,9 @@ async function report(
   const { system, opened } = subject;
   const { pages } = options;
   const { shown } = replayed;
-  const score = scoreRuns(replayed.runs);
+  const score = judgeScore(system.claim, scoreRuns(replayed.runs), { isNarrowed: true });
   // A shrunk case may be too small to test anything once its bug is fixed, so the other timings decide.
-  const verdict = rechecked === undefined || rechecked.verdict === 'vacuous' ? score.verdict : rechecked.verdict;
+  const verdict = (rechecked ?? score).verdict;
   const givenCase = options.case ?? opened?.path;
   const caseFile = givenCase ?? join(pages ?? '', caseName(shown.result));
   const failure = failureOf(subject, shown, caseFile);
@@ -146,7 +147,7 @@ async function report(
     const { schedule } = shown.run.plan;
     const lines = [
       ...(rechecked === undefined ? [] : [describeRecheck(rechecked)]),
-      isViolated(shown.result) ? describeFailure(failure, system) : describeVerdict(failure, score),
+      isViolated(shown.result) ? describeFailure(failure, system) : describeVerdict(failure, { ...score, verdict }),
       ...(options.verbose === true ? ['', formatScore('all verdicts:', score, system)] : notesOf(score)),
       ...(schedule === undefined ? [] : [`schedule: ${schedule}`]),
       replayed.conclusion,
@@ -178,13 +179,12 @@ function failureOf(
 }
 
 /** Formats the verdict of a run that has no violation, and lists the guarantees that the run did not test. */
-function describeVerdict({ result }: FailureCase, { verdict, guarantees }: Score): string {
+function describeVerdict({ result }: FailureCase, { verdict, guarantees, notTested }: Score): string {
   const held = guarantees.filter((guarantee) => guarantee.verdict === 'holds');
-  const untested = guarantees.filter((guarantee) => guarantee.verdict === 'vacuous').map(({ name }) => name);
   return (
     `${nameSetting(result)}, seed ${result.seed}: ${paintVerdict(verdict)}\n` +
     `  ${partOf(held.length, guarantees.length, 'guarantee')} held` +
-    `${untested.length === 0 ? '' : `; not tested: ${untested.join(', ')}`}.`
+    `${notTested === undefined ? '' : `; not tested: ${notTested.join(', ')}`}.`
   );
 }
 

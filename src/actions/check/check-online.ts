@@ -11,7 +11,7 @@ import { openSource, STANDARD_INPUT } from '../../history/source.ts';
 import { countOf } from '../../history/text/plain-text.ts';
 import type { Terminal } from '../../report/terminal.ts';
 import { UsageError } from '../../support/errors.ts';
-import type { Check, CheckFinding } from './check-types.ts';
+import type { Check, CheckFinding } from './check.ts';
 import { Interruption, type LiveInput } from './live-input.ts';
 import { RecentEntries } from './recent-entries.ts';
 

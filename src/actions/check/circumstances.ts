@@ -11,7 +11,7 @@ import { countOf, instantText, listText } from '../../history/text/plain-text.ts
 import { Wording } from '../../history/text/wording.ts';
 import { violationSentence } from '../../report/html/case/headline.ts';
 import { faultText } from '../../report/html/faults.ts';
-import type { Check, CheckFinding } from './check-types.ts';
+import type { Check, CheckFinding } from './check.ts';
 import type { RecentEntries } from './recent-entries.ts';
 
 /** The first two lines about a violation: the anomaly, then its time, clients and active faults. */

@@ -1,10 +1,10 @@
-import type { Anomaly, Verdict } from '../../checkers/core/verdict.ts';
+import type { Anomaly, Verdict, VerdictKind } from '../../checkers/core/verdict.ts';
 import type { Progress } from '../../checkers/progress/measure-progress.ts';
 import { progressNotes, progressTables } from '../../checkers/progress/progress-text.ts';
 import { formatParts, withStepsOnLines } from '../../history/text/part.ts';
 import { formatTable } from '../../report/reporters/text/table.ts';
 import { describeExercised, paintVerdict } from '../../report/reporters/text/words.ts';
-import type { CheckFinding } from './check-types.ts';
+import type { CheckFinding } from './check.ts';
 import type { Headline } from './circumstances.ts';
 
 const ANOMALIES_SHOWN = 5;
@@ -22,6 +22,18 @@ export function formatFindings(file: string, findings: readonly CheckFinding[], 
     ...explain(verdict, headline).map((line) => `    ${line}`),
   ]);
   return `${[...first, ...lines].join('\n')}\n`;
+}
+
+/** The line that keeps the guarantees that hold from passing for the whole. */
+export function formatUntested(
+  verdict: VerdictKind,
+  findings: readonly CheckFinding[],
+  notTested: readonly string[],
+): string {
+  const held = findings.filter((one) => one.verdict.verdict === 'holds').map(({ name }) => `--guarantee ${name}`);
+  if (notTested.length === 0 || held.length === 0 || verdict === 'violated') return '';
+  const advice = verdict === 'vacuous' ? `. To ask for less, add ${held.join(' ')}` : '';
+  return `  ${paintVerdict(verdict)}; not tested: ${notTested.join(', ')}${advice}\n`;
 }
 
 function inParentheses(text: string): string {

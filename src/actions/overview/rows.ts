@@ -1,11 +1,9 @@
 // What the overview remembers beside the results, so that it can show a system whose code is not loaded.
-import { checkChoice, withChoice } from '../../checkers/core/claims/choice.ts';
-import { requiringAll, type Score } from '../../checkers/core/claims/scorecard.ts';
+import { checkChoice } from '../../checkers/core/claims/choice.ts';
+import type { Score } from '../../checkers/core/claims/scorecard.ts';
 import type { System } from '../../definition/systems/system.ts';
 import type { CaseEntry, OverviewRow, SystemFacts } from '../../report/html/report-view.ts';
-import { isDefaultSearch } from '../../search/campaign/choose-settings.ts';
 import type { StoredResults } from '../../search/campaign/stored-results.ts';
-import type { SystemScore } from '../../search/campaign/summary.ts';
 import { validateFile } from '../../search/cases/case-file.ts';
 import { codeVersion } from '../../search/cases/code-version.ts';
 import { compileSchema, fields, listSchema } from '../../support/schemas.ts';
@@ -23,15 +21,6 @@ export function rowKey({ system, variant, outsideFaultModel }: Subject): string 
   return JSON.stringify([system, variant, outsideFaultModel]);
 }
 
-/** Adjusts the score of a search for what its runs left untested of the whole claim. */
-export function judgeClaim(
-  system: System,
-  { variant, presets, score }: Pick<SystemScore, 'variant' | 'presets' | 'score'>,
-): Score {
-  const isDefault = variant === null && isDefaultSearch(system, presets, score.runs);
-  return withChoice(system.claim, isDefault ? requiringAll(score) : score);
-}
-
 export function overviewRowOf(
   system: System,
   subject: Subject,
@@ -42,6 +31,7 @@ export function overviewRowOf(
   const verdicts = {
     verdict: score.verdict,
     caveats: score.caveats ?? [],
+    notTested: score.notTested ?? [],
     choice: checkChoice(system.claim, score).verdict,
   };
   const facts = outlineOf(system) as SystemFacts;

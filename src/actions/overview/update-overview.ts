@@ -103,7 +103,7 @@ async function followUp(entry: CaseEntry, earlier: Overview, update: Update, ter
 }
 
 function statusOf(verdict: VerdictKind): FailureStatus {
-  return verdict === 'violated' ? 'still failing' : verdict === 'unknown' ? 'not seen again' : 'fixed';
+  return verdict === 'violated' ? 'still failing' : verdict === 'holds' ? 'fixed' : 'not seen again';
 }
 
 /** A page of a saved run is this far below the overview: `runs/SYSTEM/SEED/case.html`. */

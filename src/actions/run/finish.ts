@@ -1,6 +1,7 @@
 import { join } from 'node:path';
+import { judgeScore } from '../../checkers/core/claims/judge.ts';
 import { partialScore, type Score, scoreRuns } from '../../checkers/core/claims/scorecard.ts';
-import { describeUnexpected, overallVerdict } from '../../checkers/core/verdict.ts';
+import { combinedVerdict, describeUnexpected, overallVerdict } from '../../checkers/core/verdict.ts';
 import { systemNamed } from '../../definition/systems/look-up.ts';
 import type { System } from '../../definition/systems/system.ts';
 import { caseCommand } from '../../report/command-line.ts';
@@ -10,6 +11,7 @@ import { caseName, nameSetting, replayCommand } from '../../report/reporters/tex
 import { EXIT_INTERNAL, EXIT_INTERRUPTED, EXIT_USAGE, exitCodeOf, type Terminal } from '../../report/terminal.ts';
 import { CampaignTally, type CanaryTally, type SettingTally } from '../../search/campaign/campaign-tally.ts';
 import { narrowOutcome } from '../../search/campaign/choose-guarantees.ts';
+import { isNarrowedSearch } from '../../search/campaign/choose-settings.ts';
 import { MemoryResults, type Results } from '../../search/campaign/memory-results.ts';
 import { ResultsFile } from '../../search/campaign/results-file.ts';
 import { hasReport, RESULTS_FILE } from '../../search/campaign/stored-results.ts';
@@ -34,7 +36,7 @@ import { groupBy } from '../../support/group-by.ts';
 import { refuseForeignFile } from '../../support/own-files.ts';
 import { prepareDirectory } from '../../support/prepare-directory.ts';
 import { keepingViolation, reportUnwritten } from '../keep-violation.ts';
-import { judgeClaim, overviewRowOf } from '../overview/rows.ts';
+import { overviewRowOf } from '../overview/rows.ts';
 import { groupByNeeds } from './group-by-needs.ts';
 import { keepFailures, type KeepOptions, keepOthers } from './keep-failures.ts';
 import type { StopConditions } from './run-with-progress.ts';
@@ -139,9 +141,8 @@ export async function summarize(finished: Finished, terminal: Terminal): Promise
     const tested = systemNamed(systems, system);
     const { claim, expectedVerdict: expected = null } = tested;
     const whole = addNotes(partialScore(own.score(), incomplete), system);
-    // `--guarantee` asks for less than the whole claim.
-    const score =
-      finished.guarantee === undefined ? judgeClaim(tested, { variant, presets: [...presets], score: whole }) : whole;
+    const isNarrowed = isNarrowedSearch(tested, [...presets], whole.runs);
+    const score = judgeScore(claim, whole, { isNarrowed, named: finished.guarantee });
     return {
       system,
       cap: claim.cap,
@@ -155,10 +156,8 @@ export async function summarize(finished: Finished, terminal: Terminal): Promise
     };
   });
   const [expected = null, another] = new Set(scores.map((one) => one.expected));
-  const verdicts = settings.map(({ score }) => score.verdict);
-  const overall = overallVerdict(incomplete === undefined ? verdicts : [...verdicts, 'unknown']);
-  // If any system's runs left its claim open, so does the overall verdict, even if the other systems pass.
-  const open = (['unknown', 'vacuous'] as const).find((kind) => scores.some(({ score }) => score.verdict === kind));
+  const ofSystems = combinedVerdict(scores.map(({ score }) => score));
+  const overall = incomplete === undefined ? ofSystems : overallVerdict([ofSystems, 'unknown']);
   const lastRunFiles =
     lastRun === undefined || directory === null
       ? null
@@ -182,7 +181,7 @@ export async function summarize(finished: Finished, terminal: Terminal): Promise
   return {
     ...(combinations && { combinations }),
     codeVersion: head.codeVersion,
-    verdict: overall === 'holds' ? (open ?? overall) : overall,
+    verdict: overall,
     ended,
     incomplete: incomplete ?? null,
     expected: another === undefined ? expected : null,

@@ -23,10 +23,6 @@ import { DEFAULT_DIRECTORY, RUNS_FOLDER } from '../folders.ts';
 import { type Finished, refuseForeignReport } from './finish.ts';
 import { runWithProgress, type StopConditions } from './run-with-progress.ts';
 
-/** The default numbers of seeds: in general, and for slow runners. */
-export const DEFAULT_SEEDS = 30;
-export const DEFAULT_SLOW_SEEDS = 10;
-
 /** Up to this many runs of a system on one thread, full optimization costs more than it saves. */
 const FEW_RUNS = 1_000;
 

@@ -1,5 +1,6 @@
 import { basename, dirname, join, resolve } from 'node:path';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { judgeScore } from '../../checkers/core/claims/judge.ts';
 import { partialScore, scoreRuns } from '../../checkers/core/claims/scorecard.ts';
 import { capabilitiesOf } from '../../definition/runners/runner-of.ts';
 import type { System } from '../../definition/systems/system.ts';
@@ -13,6 +14,7 @@ import {
 } from '../../report/html/report-view.ts';
 import { linkCases, writePages } from '../../report/html/write-report.ts';
 import { EXIT_USAGE, type Terminal } from '../../report/terminal.ts';
+import { isNarrowedSearch } from '../../search/campaign/choose-settings.ts';
 import { readResults, RESULTS_FILE, type StoredResults } from '../../search/campaign/stored-results.ts';
 import { hasRecording, validateFile } from '../../search/cases/case-file.ts';
 import type { OpenedCase } from '../../search/cases/recorded-case.ts';
@@ -27,7 +29,7 @@ import { compileSchema, COUNTS, fields, listSchema } from '../../support/schemas
 import { diagnose } from '../cases/diagnose.ts';
 import { RUNS_FOLDER } from '../folders.ts';
 import { isAboutInput } from '../input-errors.ts';
-import { judgeClaim, markOtherCode, type Overview, overviewIn, rowKey, overviewRowOf } from '../overview/rows.ts';
+import { markOtherCode, type Overview, overviewIn, rowKey, overviewRowOf } from '../overview/rows.ts';
 import { loadFailureCase } from './load-failure.ts';
 
 export const CAMPAIGN_FILE = 'campaign.jsonl';
@@ -144,8 +146,8 @@ function rowsOf(
     const first = own[0]!;
     const system = systems.find(({ name }) => name === first.system);
     if (system === undefined) return [];
-    const presets = [...new Set(own.map(faultsName))];
-    const score = judgeClaim(system, { ...first, presets, score: partialScore(scoreRuns(own), incomplete) });
+    const isNarrowed = isNarrowedSearch(system, own.map(faultsName), own.length);
+    const score = judgeScore(system.claim, partialScore(scoreRuns(own), incomplete), { isNarrowed });
     return { ...overviewRowOf(system, first, score, incomplete), codeVersion };
   });
 }

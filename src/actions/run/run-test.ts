@@ -22,6 +22,8 @@ export interface TestOptions {
   readonly faults?: readonly string[];
   /** Path of a scenario file, which replaces `faults`. */
   readonly scenario?: string;
+  /** The names of the guarantees to consider. Default: all. */
+  readonly guarantee?: readonly string[];
   /** How long each run performs operations and injects faults. Default: the test's own time limit. */
   readonly timeLimitMillis?: number;
   /** Whether to shrink a failing run. Default: true, unless the test expects a violation. */
@@ -52,6 +54,7 @@ const OPTIONS = {
   seeds: undefined,
   faults: undefined,
   scenario: undefined,
+  guarantee: undefined,
   timeLimitMillis: undefined,
   shrink: undefined,
   out: undefined,
@@ -94,8 +97,8 @@ export async function runTest(source: string | URL, options: TestOptions = {}): 
   }
 }
 
-function checkValues({ seeds, faults, timeLimitMillis: millis }: TestOptions): void {
-  for (const [name, list] of Object.entries({ seeds, faults }))
+function checkValues({ seeds, faults, guarantee, timeLimitMillis: millis }: TestOptions): void {
+  for (const [name, list] of Object.entries({ seeds, faults, guarantee }))
     if (list !== undefined && !Array.isArray(list)) throw new TypeError(`runTest(): "${name}" must be a list.`);
   if (
     seeds &&

@@ -32,6 +32,8 @@ export function testFile(source: string | URL, options: Omit<TestOptions, 'signa
           ...describeClientView({ errorsWithoutFaults }),
         ])
           await annotate(note, 'warning');
+      for (const { name, notTested } of tests)
+        if (notTested.length > 0) await annotate(`${name}: not tested: ${notTested.join(', ')}`, 'warning');
       const wrong = tests
         .filter(({ verdict, expected }) => verdict !== (expected ?? 'holds'))
         .map(

@@ -49,10 +49,12 @@ export interface Guarantee {
   readonly isPrefixClosed?: boolean;
   /** Set this if the system must answer during every fault. By default, cluster faults then don't overlap. */
   readonly assumesSingleFaults?: boolean;
-  /** If this guarantee is `vacuous`, so is the result, even if others hold. Set on a test's own guarantees. */
+  /** Must be exercised even if the user narrows the search. Set on a test's own guarantees, and its workload's first. */
   readonly isRequired?: true;
   /** Lists the guarantee in results only when it is violated, so it can never make a run pass. */
   readonly isImplicit?: true;
+  /** For a guarantee about an optional feature, such as transactions: whether a history uses it. If not, it is left out. */
+  readonly appliesTo?: (history: History) => boolean;
   /** Set on the guarantees that a claim's `cap` implies. */
   readonly isDerived?: true;
   /** Set this if the guarantee checks how a system chooses between consistency and availability. */

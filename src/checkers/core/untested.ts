@@ -15,14 +15,14 @@ export function unlessUntested(primary: readonly Guarantee[], secondary: readonl
   );
 }
 
-/** Marks a guarantee as required: if it is vacuous, the run cannot pass, even if the others hold. */
+/** Marks a guarantee as one that even a narrowed search must exercise. */
 export function required(guarantee: Guarantee): Guarantee {
   return { ...guarantee, isRequired: true };
 }
 
-/** Marks a workload's first (main) guarantee as required, so that the others alone can't make a history pass. */
-export function withFirstRequired(guarantees: readonly Guarantee[]): readonly Guarantee[] {
-  return guarantees.map((guarantee, i) => (i === 0 ? required(guarantee) : guarantee));
+/** The guarantees of a test. Its author has named its own, and its workload's first, so those are required. */
+export function askedFor(ofWorkload: readonly Guarantee[], own: readonly Guarantee[]): readonly Guarantee[] {
+  return [...ofWorkload.slice(0, 1).map(required), ...ofWorkload.slice(1), ...own.map(required)];
 }
 
 /**

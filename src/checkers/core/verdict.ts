@@ -163,20 +163,35 @@ export function verdictOf(anomalies: readonly Anomaly[], exercised: Exercised, w
     : { verdict: 'vacuous', exercised, reason: whyVacuous };
 }
 
-/** The worst verdict, in the order violated, unknown, holds, vacuous. */
+/** The verdict on one guarantee over several runs or keys. It is enough that one of them exercised it. */
 export function overallVerdict(verdicts: readonly VerdictKind[]): VerdictKind {
   const order: readonly VerdictKind[] = ['violated', 'unknown', 'holds'];
   return order.find((kind) => verdicts.includes(kind)) ?? 'vacuous';
 }
 
-/** Combines verdicts by taking the worst. `holds` becomes `vacuous` if a required guarantee is vacuous. */
-export function combinedVerdict(
-  guarantees: readonly { readonly verdict: Verdict | VerdictKind; readonly isRequired?: true }[],
-): VerdictKind {
-  const kinds = guarantees.map(({ verdict }) => (typeof verdict === 'string' ? verdict : verdict.verdict));
+/** Something that the user asked for: a guarantee, a CAP choice, a test or a file. */
+export interface Demand {
+  readonly verdict: Verdict | VerdictKind;
+  /** See `Guarantee.isRequired`. */
+  readonly isRequired?: true;
+}
+
+/**
+ * The rule behind every verdict and exit code: `holds` means that each demand was exercised, and holds.
+ *
+ * @param isNarrowed whether the user chose other faults or fewer runs than a default search has. A demand that went
+ *   unexercised then counts as ruled out, unless it is required. The caller must list it as not tested.
+ */
+export function combinedVerdict(demands: readonly Demand[], isNarrowed = false): VerdictKind {
+  const kinds = demands.map(({ verdict }) => (typeof verdict === 'string' ? verdict : verdict.verdict));
   const overall = overallVerdict(kinds);
-  const isUntested = guarantees.some(({ isRequired }, i) => isRequired === true && kinds[i] === 'vacuous');
-  return overall === 'holds' && isUntested ? 'vacuous' : overall;
+  const isOpen = demands.some(({ isRequired }, i) => kinds[i] === 'vacuous' && (isRequired ?? !isNarrowed));
+  return overall === 'holds' && isOpen ? 'vacuous' : overall;
+}
+
+/** The verdict on a single run, which is the narrowest search. */
+export function verdictOnRun(guarantees: readonly Demand[]): VerdictKind {
+  return combinedVerdict(guarantees, true);
 }
 
 /** Adds assumptions to a verdict. `unknown` and `vacuous` verdicts are returned unchanged. */

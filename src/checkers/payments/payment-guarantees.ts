@@ -12,7 +12,6 @@ import { Findings } from '../core/findings.ts';
 import type { Guarantee } from '../core/guarantee.ts';
 import { checkedOnline, ifViolated, type IncrementalCheck, overriding } from '../core/online/incremental-check.ts';
 import { type CallRules, validated } from '../core/operations/validated.ts';
-import { required } from '../core/untested.ts';
 import { type Verdict, verdictOf, type Violated, withAssumptions, withHints } from '../core/verdict.ts';
 import { exactlyOnce } from '../exactly-once/exactly-once.ts';
 import { NEWS_PER_COMPARISON } from '../exactly-once/exactly-once-check.ts';
@@ -77,7 +76,7 @@ export function paymentGuarantees(design: PaymentDesign, hasProvider: boolean): 
   };
   const charges = ofCharges(listedOnce('charge', idOf));
   const listed: Guarantee = {
-    ...required(charges),
+    ...charges,
     anomalies: { ...charges.anomalies, ...ANOMALIES },
     ...checkedOnline(charges.online!.keeps, () => new PaymentCheck(idOf, ignoreFields)),
   };

@@ -13,7 +13,10 @@ export type CheckOptions = {
   readonly [Name in keyof CheckFlags]?: CheckFlags[Name] extends boolean | readonly string[]
     ? CheckFlags[Name]
     : string;
-} & Partial<Readonly<Record<'workload' | 'workers' | 'out', string>>> & { readonly json?: boolean };
+} & Partial<Readonly<Record<'workload' | 'workers' | 'out', string>>> & {
+    readonly json?: boolean;
+    readonly guarantee?: readonly string[];
+  };
 
 /** The option of a workload or guarantee that each flag sets. */
 const OPTION_OF_FLAG: Readonly<Partial<Record<keyof CheckFlags, keyof WorkloadOptions>>> = {

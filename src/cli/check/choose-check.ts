@@ -1,4 +1,4 @@
-import type { Check } from '../../actions/check/check-types.ts';
+import type { Check } from '../../actions/check/check.ts';
 import type { Guarantee } from '../../checkers/core/guarantee.ts';
 import type { Exercised } from '../../checkers/core/verdict.ts';
 import { linearizable, LINEARIZABLE_OPTIONS } from '../../checkers/linearizability/linearizable.ts';
@@ -58,12 +58,22 @@ export async function chooseCheck(
     if (reads + writes >= MIN_OPERATIONS_FOR_EARLY_VERDICT)
       onEarlyVerdict?.(`${claim.guarantees[0]!.name}: ${verdict}; ${rest}`);
   };
-  const claim = subject.create(checksTransactions ? { ...options, onDecided } : options);
+  const whole = subject.create(checksTransactions ? { ...options, onDecided } : options);
+  const all = whole.guarantees.map(({ name }) => name);
+  const named = flags.guarantee?.map((name) => parseName('guarantee', name, all)) ?? all;
+  const claim = { ...whole, guarantees: whole.guarantees.filter(({ name }) => named.includes(name)) };
   // With --claim, always run `check` on the whole history. A system may have overridden a built-in guarantee's `check`
   // without updating its streaming variants.
   const needsHistory = flags.claim !== undefined;
   const sole = needsHistory || claim.guarantees.length > 1 ? undefined : claim.guarantees[0];
-  const check = { read: { ...read, ...subject.read, ...sole?.reading }, claim, needsHistory, rejections: [] };
+  const check = {
+    read: { ...read, ...subject.read, ...sole?.reading },
+    claim,
+    needsHistory,
+    isNarrowed: flags.claim !== undefined && flags.guarantee === undefined,
+    leftOut: all.filter((name) => !named.includes(name)),
+    rejections: [],
+  };
   if (flags.visualize !== undefined && flags.checker === undefined)
     throw new UsageError('--visualize requires --checker porcupine.');
   if (sole?.linearizability === undefined) {

@@ -21,7 +21,7 @@ export const CHECK: CommandDefinition = {
     'history files, or directories that contain a capcheck, Jepsen or Maelstrom run or an etcd robustness report; .gz files are ' +
       'decompressed, and - is standard input, which is checked as it arrives',
   ],
-  options: ['workload', ...optionNames(CHECK_OPTIONS), 'workers', 'out', 'json', 'module'],
+  options: ['workload', 'guarantee', ...optionNames(CHECK_OPTIONS), 'workers', 'out', 'json', 'module'],
   examples: [
     'capcheck check run.jsonl --workload lin-kv',
     'capcheck check run.jsonl --spec register           is it linearizable?',

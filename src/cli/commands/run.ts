@@ -1,12 +1,18 @@
 import { spawn } from 'node:child_process';
 import { DEFAULT_DIRECTORY } from '../../actions/folders.ts';
 import { finish } from '../../actions/run/finish.ts';
-import { DEFAULT_SEEDS, DEFAULT_SLOW_SEEDS, performRuns } from '../../actions/run/perform-runs.ts';
+import { performRuns } from '../../actions/run/perform-runs.ts';
 import type { Run } from '../../definition/run.ts';
 import { capabilitiesOf } from '../../definition/runners/runner-of.ts';
 import { formatLogLine, outputOf } from '../../history/text/output-lines.ts';
 import { settingsThatClaim } from '../../search/campaign/choose-guarantees.ts';
-import { chooseSettings, sufficientSeeds, systemsOf } from '../../search/campaign/choose-settings.ts';
+import {
+  chooseSettings,
+  DEFAULT_SEEDS,
+  DEFAULT_SLOW_SEEDS,
+  sufficientSeeds,
+  systemsOf,
+} from '../../search/campaign/choose-settings.ts';
 import { composeHead } from '../../search/campaign/compose-head.ts';
 import { confirmResults } from '../../search/campaign/earlier-results.ts';
 import { ResultsFile } from '../../search/campaign/results-file.ts';

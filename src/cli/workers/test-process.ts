@@ -3,13 +3,13 @@ import { json } from 'node:stream/consumers';
 import { DEFAULT_DIRECTORY } from '../../actions/folders.ts';
 import { guardExitCode } from '../../actions/guard-exit-code.ts';
 import { finish } from '../../actions/run/finish.ts';
-import { DEFAULT_SEEDS, DEFAULT_SLOW_SEEDS, performRuns } from '../../actions/run/perform-runs.ts';
+import { performRuns } from '../../actions/run/perform-runs.ts';
 import type { TestJob } from '../../actions/run/run-test.ts';
-import { capabilitiesOf } from '../../definition/runners/runner-of.ts';
 import { faultListName } from '../../nemesis/fault-separator.ts';
 import type { ChosenReporter } from '../../report/reporters/run-reporters.ts';
 import { EXIT_USAGE, processTerminal, type Terminal } from '../../report/terminal.ts';
-import { chooseSettings, sufficientSeeds, systemsOf } from '../../search/campaign/choose-settings.ts';
+import { settingsThatClaim } from '../../search/campaign/choose-guarantees.ts';
+import { chooseSettings, defaultSeedsOf, systemsOf } from '../../search/campaign/choose-settings.ts';
 import { composeHead } from '../../search/campaign/compose-head.ts';
 import { MemoryResults } from '../../search/campaign/memory-results.ts';
 import { savingLogs } from '../../search/cases/logs.ts';
@@ -31,10 +31,10 @@ async function runJob(job: TestJob, terminal: Terminal): Promise<number> {
   if (options.out !== undefined) prepareDirectory(options.out);
   const first = seeds?.[0] ?? 1;
   const preset = faults && { faults: faultListName(faults.join() || 'none') };
-  const settings = chooseSettings(catalog, [name], { ...options, ...preset }, first);
+  const chosen = chooseSettings(catalog, [name], { ...options, ...preset }, first);
+  const settings = settingsThatClaim(catalog, chosen, options.guarantee);
   const systems = systemsOf(catalog, settings);
-  const usual = systems.some((system) => capabilitiesOf(system).isSlow) ? DEFAULT_SLOW_SEEDS : DEFAULT_SEEDS;
-  const last = seeds?.[1] ?? (live ? first : (sufficientSeeds(systems, settings) ?? usual));
+  const last = seeds?.[1] ?? defaultSeedsOf(systems, settings);
   const results = new MemoryResults(
     composeHead(catalog, settings, { first, last }, { hasDefaultSeeds: seeds === undefined }),
   );

@@ -47,6 +47,7 @@ export interface OverviewRow extends Pick<RunResult, 'system' | 'variant' | 'out
   /** As the console printed them. They also depend on what a search was meant to test, which its runs don't show. */
   readonly verdict: VerdictKind;
   readonly caveats: readonly string[];
+  readonly notTested?: readonly string[];
   /** The verdict on the CAP choice. */
   readonly choice: VerdictKind;
 }
@@ -102,6 +103,8 @@ export interface CheckedHistory {
   readonly name: string;
   readonly history: History;
   readonly guarantees: readonly GuaranteeResult[];
+  /** Default: that of a check in which each guarantee was asked for. */
+  readonly verdict?: VerdictKind;
   /** The sequential specification that was checked. For a violation, the page proves that no linearization exists. */
   readonly spec?: SpecName | Spec;
   /** The checked claim, if there is one. Its own guarantees define their sentences. */

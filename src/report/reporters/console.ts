@@ -1,6 +1,7 @@
 import { dirname, join } from 'node:path';
 import { describeWeaknesses } from '../../checkers/availability/outcome-counts.ts';
 import { checkChoice } from '../../checkers/core/claims/choice.ts';
+import { choiceName } from '../../checkers/core/claims/judge.ts';
 import { describeLimits } from '../../definition/systems/claim.ts';
 import { shownKind } from '../../checkers/core/implicit-guarantees.ts';
 import type { System } from '../../definition/systems/system.ts';
@@ -117,8 +118,10 @@ function isOf(one: Subject, other: Subject): boolean {
   );
 }
 
-function nameOf({ system, variant, cap }: SystemScore): string {
-  return withCap(variant === null ? system : `${system}/${variant}`, cap);
+/** The name has the CAP choice only if the runs tested it. */
+function nameOf({ system, variant, cap, score }: SystemScore): string {
+  const isUntested = score.notTested?.includes(choiceName(cap)) === true;
+  return withCap(variant === null ? system : `${system}/${variant}`, isUntested ? undefined : cap);
 }
 
 function scopeOf({ seeds: { first, last }, outsideFaultModel, presets }: SystemScore): string {
@@ -130,7 +133,11 @@ function scopeOf({ seeds: { first, last }, outsideFaultModel, presets }: SystemS
 function headingOf(system: SystemScore, { incomplete }: CampaignSummary): string {
   const { verdict, runs } = system.score;
   const result = verdict === 'holds' && incomplete !== null ? 'incomplete' : paintVerdict(verdict);
-  return `${nameOf(system)}: ${result} (${count(runs, 'run')}, ${scopeOf(system)})`;
+  return `${nameOf(system)}: ${result} (${count(runs, 'run')}, ${scopeOf(system)})${describeUntested(system)}`;
+}
+
+function describeUntested({ score: { verdict, notTested } }: SystemScore): string {
+  return notTested === undefined || verdict === 'violated' ? '' : `; not tested: ${notTested.join(', ')}`;
 }
 
 /** What the runs tested of the stated CAP choice, as the rest of the verdict line. */
@@ -139,7 +146,7 @@ function describeChoice({ score }: SystemScore, system: System | undefined): str
   const { claim } = system;
   const measures = checkChoice(claim, score).measures.filter(({ cap }) => cap === claim.cap);
   const only = claim.capOnlyFor === undefined ? '' : ` for ${claim.capOnlyFor}`;
-  if (measures.every(({ requests }) => requests === 0)) return `; ${claim.cap}${only} was not tested`;
+  if (measures.every(({ requests }) => requests === 0)) return '';
   const bound = measures.flatMap(({ operations }) => operations);
   const weaknesses = describeWeaknesses(score.availabilityCost.outcomes ?? [], bound);
   const phrases = [...measures.map(({ text }) => text), ...weaknesses, ...describeLimits(claim)];
@@ -165,7 +172,7 @@ function summarize(system: SystemScore, { settings, systems }: CampaignSummary):
         ({ name, runs }) => `  ${name} ${paintVerdict(kind)}${runs[kind] > 0 ? ` in ${count(runs[kind], 'run')}` : ''}`,
       ),
   );
-  const heading = `${nameOf(system)}: ${result} (${scopeOf(system)})`;
+  const heading = `${nameOf(system)}: ${result} (${scopeOf(system)})${describeUntested(system)}`;
   return [heading, ...problems, ...(systems.length === 1 ? statisticsOf(score) : [])];
 }
 

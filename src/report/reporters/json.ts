@@ -33,6 +33,13 @@ export interface GroupEntry
   readonly reproduce: string;
 }
 
+/** The verdict on one test or system, over all of its runs. */
+export interface TestEntry extends Pick<RunDocument, 'verdict' | 'expected'> {
+  readonly name: string;
+  /** The guarantees and the CAP choice that no run exercised. */
+  readonly notTested: readonly string[];
+}
+
 /** The output of `run --json` (histories/schema/result.schema.json). */
 export interface RunDocument {
   readonly verdict: VerdictKind;
@@ -45,8 +52,8 @@ export interface RunDocument {
   readonly expected: CampaignSummary['expected'];
   /** A sentence for each test whose verdict is the opposite of its `expect`. */
   readonly unexpected: readonly string[];
-  /** The verdict and the `expect` of each test or system that ran. */
-  readonly tests: readonly (Pick<RunDocument, 'verdict' | 'expected'> & { readonly name: string })[];
+  /** Each test or system that ran. */
+  readonly tests: readonly TestEntry[];
   readonly runs: { readonly planned: number; readonly finished: number };
   readonly results: readonly ResultEntry[];
   readonly failures: readonly GroupEntry[];
@@ -74,7 +81,12 @@ function composeDocument(summary: CampaignSummary): RunDocument {
     incomplete: summary.incomplete,
     expected: summary.expected,
     unexpected: summary.unexpected,
-    tests: summary.systems.map(({ system, score, expected }) => ({ name: system, verdict: score.verdict, expected })),
+    tests: summary.systems.map(({ system, score, expected }) => ({
+      name: system,
+      verdict: score.verdict,
+      expected,
+      notTested: score.notTested ?? [],
+    })),
     runs: { planned, finished },
     results: settings.map(({ setting, seeds, score, marks, failures: failing }) => {
       const { operations: _, ...what } = setting;

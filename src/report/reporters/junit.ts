@@ -13,7 +13,7 @@ import { type Setting, settingKey, settingOf } from '../../search/plans/setting.
 import { groupBy } from '../../support/group-by.ts';
 import { describeGroup, titleOf } from './text/failure-text.ts';
 import { nameSetting } from './text/reproduce.ts';
-import { noteLines } from './text/scorecard.ts';
+import { noteLines, notesOf } from './text/scorecard.ts';
 import { count, describeExercised } from './text/words.ts';
 
 /** The JUnit outcomes other than passed. */
@@ -82,10 +82,26 @@ function composeSuites(summary: CampaignSummary): readonly Suite[] {
  * Adds test cases for problems that fail the command but appear nowhere else in the XML. Without them, a CI server
  * would show the run as passed.
  */
-function composeProblems({ verdict, settings, broken, incomplete, unexpected }: CampaignSummary): readonly Suite[] {
+function composeProblems({
+  verdict,
+  systems,
+  settings,
+  broken,
+  incomplete,
+  unexpected,
+}: CampaignSummary): readonly Suite[] {
   const isShown = settings.some(({ score }) => score.guarantees.some((one) => one.verdict === 'unknown'));
   const cases = unexpected.map((title): Case => ({ name: 'expected verdict', outcome: 'error', title }));
-  if (verdict === 'vacuous') cases.push({ name: 'tests something', outcome: 'error', title: 'the verdict is vacuous' });
+  for (const { system: name, score } of systems) {
+    const text = notesOf(score).join('\n');
+    const untested = score.notTested && `not tested: ${score.notTested.join(', ')}`;
+    if (score.verdict === 'vacuous' || (score.verdict === 'unknown' && !isShown))
+      cases.push({ name, outcome: 'error', title: `the verdict is ${score.verdict}`, text });
+    else if (score.verdict === 'holds' && untested !== undefined)
+      cases.push({ name, outcome: 'skipped', title: untested });
+  }
+  if (verdict === 'vacuous' && systems.length === 0)
+    cases.push({ name: 'tests something', outcome: 'error', title: 'the verdict is vacuous' });
   if (incomplete !== null && !isShown && broken.length === 0)
     cases.push({ name: 'is complete', outcome: 'error', title: incomplete });
   return cases.length === 0 ? [] : [{ name: 'capcheck', cases }];

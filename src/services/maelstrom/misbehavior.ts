@@ -1,5 +1,5 @@
 import type { Guarantee } from '../../checkers/core/guarantee.ts';
-import { unlessUntested } from '../../checkers/core/untested.ts';
+import { askedFor, unlessUntested } from '../../checkers/core/untested.ts';
 import { type Anomaly, verdictOf } from '../../checkers/core/verdict.ts';
 import type { Operation } from '../../history/operation.generated.ts';
 import { cite, sentence } from '../../history/text/sentence.ts';
@@ -52,7 +52,7 @@ export function withProtocol(ofWorkload: readonly Guarantee[], ofUser: readonly 
         ? verdictOf([], {}, 'a node broke the protocol')
         : history.view(guarantee.check),
   });
-  return unlessUntested([...ofWorkload, ...ofUser].map(unlessEndedEarly), [PROTOCOL]);
+  return unlessUntested(askedFor(ofWorkload, ofUser).map(unlessEndedEarly), [PROTOCOL]);
 }
 
 function anomalyOf(entry: Operation): Anomaly {

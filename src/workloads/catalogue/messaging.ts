@@ -3,14 +3,14 @@ import type { Guarantee } from '../../checkers/core/guarantee.ts';
 import { MALFORMED_RESULTS, reportingMalformedResults } from '../../checkers/core/operations/malformed-results.ts';
 import { listOf } from '../../checkers/core/operations/signatures.ts';
 import { validated } from '../../checkers/core/operations/validated.ts';
-import { withFirstRequired } from '../../checkers/core/untested.ts';
-import { verdictOf } from '../../checkers/core/verdict.ts';
+import { ATOMIC_TRANSACTIONS } from '../../checkers/log/atomic-transactions.ts';
 import { COMMITTED_OFFSETS } from '../../checkers/log/committed-offsets.ts';
 import { COMPLETE_POLLS } from '../../checkers/log/complete-polls.ts';
 import { logGuarantees } from '../../checkers/log/guarantees.ts';
 import { brokerResults } from '../../checkers/log/steps.ts';
 import { streamDelivery } from '../../checkers/stream/stream-delivery.ts';
 import { totalQueue } from '../../checkers/total-queue/check-total-queue.ts';
+import type { Invocation } from '../../history/history.ts';
 import { checkOptionNames, checkOptions } from '../../support/unknown-name-error.ts';
 import { mix } from '../combinators.ts';
 import { type PaddingOptions, paddingOf, type StoredValue } from '../padding.ts';
@@ -194,7 +194,7 @@ export function kafka<Padded extends boolean | number = false>(
       crash: { access: 'local' },
       'debug-topic-partitions': { access: 'local' },
     },
-    guarantees: [...withFirstRequired(logGuarantees()), ...[COMPLETE_POLLS, COMMITTED_OFFSETS].map(ifCommitting)].map(
+    guarantees: [...logGuarantees().map(ifTransacting), ...[COMPLETE_POLLS, COMMITTED_OFFSETS].map(ifCommitting)].map(
       validatedSteps,
     ),
     generator(random) {
@@ -236,6 +236,14 @@ function validatedSteps(guarantee: Guarantee): Guarantee {
   };
 }
 
+/** Restricts `atomic-transactions` to histories in which some operation has several steps. */
+function ifTransacting(guarantee: Guarantee): Guarantee {
+  if (guarantee.name !== ATOMIC_TRANSACTIONS.name) return guarantee;
+  const hasSteps = ({ invoke: { f, value } }: Invocation): boolean =>
+    f === 'txn' || (f === 'send' && Array.isArray(value) && value.length > 1);
+  return { ...guarantee, appliesTo: (history) => history.invocations.some(hasSteps) };
+}
+
 /**
  * Restricts a guarantee to clients whose polls commit their offsets and whose final polls read whole logs. These
  * clients record a `committed` field when an `assign` completes.
@@ -244,9 +252,6 @@ function ifCommitting(guarantee: Guarantee): Guarantee {
   return {
     ...guarantee,
     fields: ['committed'],
-    check: (history) =>
-      history.of('assign').some(({ completion }) => completion?.['committed'] !== undefined)
-        ? guarantee.check(history)
-        : verdictOf([], {}, 'no assign recorded the committed offsets'),
+    appliesTo: (history) => history.of('assign').some(({ completion }) => completion?.['committed'] !== undefined),
   };
 }

@@ -8,7 +8,7 @@ import { IMPLICIT_LIVENESS } from '../../recovery/liveness.ts';
 import type { Guarantee } from '../guarantee.ts';
 import { INVARIANTS, isBrokenInvariant, NO_LIVELOCK } from '../implicit-guarantees.ts';
 import { checkIncomplete, orUnknown } from '../incomplete.ts';
-import { combinedVerdict, type Verdict } from '../verdict.ts';
+import { verdictOnRun, type Verdict } from '../verdict.ts';
 import { computeAvailabilityCost } from './availability-cost.ts';
 import type { GuaranteeResult, ClaimResult } from './claim-result.ts';
 import { declareOperations, type HistoryClaim } from './history-claim.ts';
@@ -35,7 +35,7 @@ export function checkClaim(
   const notes = new Set(claim.guarantees.flatMap((guarantee) => guarantee.notes?.(history) ?? []));
   const caveats = [...(claim.caveats ?? []), ...notes, ...caveatsOf(history)];
   return {
-    verdict: combinedVerdict(guarantees),
+    verdict: verdictOnRun(guarantees),
     guarantees,
     // A measure may rely on the final operations.
     tradeoffs: (whyCutShort(history) === undefined ? claim.tradeoffs : []).map(({ name, rate, measure }) => {
@@ -55,7 +55,8 @@ export function checkClaim(
 function listedGuarantees({ guarantees }: CheckedClaim, history: History): readonly Guarantee[] {
   const cause = whyCutShort(history);
   const isStuck = history.nemesis().some(isStuckEvent);
-  const claimed = guarantees.map((guarantee) =>
+  const applicable = guarantees.filter(({ appliesTo }) => appliesTo?.(history) ?? true);
+  const claimed = applicable.map((guarantee) =>
     cause === undefined || (isStuck && guarantee.name === IMPLICIT_LIVENESS.name) ? guarantee : until(cause, guarantee),
   );
   const listed = claimed.filter(({ isImplicit, check }) => !isImplicit || check(history).verdict === 'violated');

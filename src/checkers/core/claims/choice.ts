@@ -27,13 +27,12 @@ export interface ChoiceMeasure {
 export interface ChoiceResult {
   /** Measures for the stated choice come first. A system may make the other choice for some operations. */
   readonly measures: readonly ChoiceMeasure[];
-  /**
-   * The verdict over all guarantees, since answers must also be correct. `vacuous` if no request tested the choice, and
-   * `unknown` if a rejection looks like an outage.
-   */
+  /** The verdict over all guarantees, since answers must also be correct. `vacuous` if a part of the choice is untested. */
   readonly verdict: VerdictKind;
   /** Why the choice is vacuous or unknown, if the guarantees don't say. */
   readonly reason: string | undefined;
+  /** Whether the runs only lacked the situations that test the choice, so that other faults or more seeds would do. */
+  readonly lacksSituations?: true;
 }
 
 export function checkChoice(claim: HistoryClaim, score: Score): ChoiceResult {
@@ -55,14 +54,13 @@ export function checkChoice(claim: HistoryClaim, score: Score): ChoiceResult {
     .toSorted((a, b) => Number(b.cap === claim.cap) - Number(a.cap === claim.cap));
   const doubt = findDoubt(claim, score, measures);
   if (doubt !== undefined && score.verdict !== 'violated') return { measures, verdict: 'unknown', reason: doubt };
-  const reason = score.verdict === 'holds' ? whyUntested(claim, score, measures) : undefined;
-  return { measures, verdict: reason === undefined ? score.verdict : 'vacuous', reason };
-}
-
-/** A system whose runs leave its CAP choice open has not shown what it claims, so its score no longer `holds`. */
-export function withChoice(claim: HistoryClaim, score: Score): Score {
-  const { verdict, reason } = checkChoice(claim, score);
-  return reason === undefined ? score : { ...score, verdict, caveats: [reason, ...(score.caveats ?? [])] };
+  if (score.verdict === 'violated' || score.verdict === 'unknown')
+    return { measures, verdict: score.verdict, reason: undefined };
+  const gap = measures.length > 0 ? whyUnconvincing(claim, score, measures) : undefined;
+  if (gap !== undefined) return { measures, verdict: 'vacuous', reason: gap };
+  const reason = whyUntested(claim, score, measures);
+  if (reason !== undefined) return { measures, verdict: 'vacuous', reason, lacksSituations: true };
+  return { measures, verdict: score.verdict, reason };
 }
 
 /** The operations to which a claim's choice doesn't apply, and for which it names no dependencies either. */
@@ -85,22 +83,30 @@ function findDoubt(claim: HistoryClaim, score: Score, measures: readonly ChoiceM
   return undefined;
 }
 
-function whyUntested(claim: HistoryClaim, score: Score, measures: readonly ChoiceMeasure[]): string | undefined {
+/** What keeps the choice from holding, however the search was narrowed. */
+function whyUnconvincing(claim: HistoryClaim, score: Score, measures: readonly ChoiceMeasure[]): string | undefined {
   const { cap, guarantees } = claim;
   if (cap === undefined) return undefined;
   const gap = whyUnchecked(BASES[cap], guarantees);
   if (gap !== undefined) return `the claim is ${cap}, but ${gap}`;
-  const holds = (name: string): boolean => score.guarantees.some((one) => one.name === name && one.verdict === 'holds');
-  if (!measures.some((measure) => measure.cap === cap && measure.requests > 0 && holds(measure.guarantee)))
-    return `no run tested the ${cap} choice, which takes requests during a partition. Run more seeds or other faults, or check only the guarantees that you name with --guarantee`;
   if (measures.some(({ requests, tolerated }) => requests === 0 && tolerated > 0))
     return `a majority never served during a fault, but too few of its failures counted to show an outage. Run --faults dead-node, and check the claim's limitations`;
   const { outcomes } = score.availabilityCost;
   const anyServer = Object.entries(declarationsFor(claim)).flatMap(([f, one]) =>
     one.requires === 'any-server' ? f : [],
   );
-  const neverAlone = cap === 'AP' && outcomes !== undefined ? whyNeverAlone(outcomes, anyServer) : undefined;
-  if (neverAlone !== undefined) return neverAlone;
+  return cap === 'AP' && outcomes !== undefined ? whyNeverAlone(outcomes, anyServer) : undefined;
+}
+
+function whyUntested(claim: HistoryClaim, score: Score, measures: readonly ChoiceMeasure[]): string | undefined {
+  const { cap, guarantees } = claim;
+  if (cap === undefined) return undefined;
+  const holds = (name: string): boolean => score.guarantees.some((one) => one.name === name && one.verdict === 'holds');
+  for (const { name, choice } of guarantees) {
+    if (choice?.cap !== cap) continue;
+    const isTested = holds(name) && measures.some((one) => one.guarantee === name && one.requests > 0);
+    if (!isTested) return `the ${cap} choice needs requests ${choice.situation}, but ${name} judged none`;
+  }
   for (const { subject, isCheckedBy } of BASES[cap]) {
     const names = guarantees.filter(isCheckedBy).map(({ name }) => name);
     if (!names.some(holds)) return `no run tested the ${subject} that ${cap} promises (${listText(names)})`;

@@ -2,7 +2,7 @@ import { clipped, countOf, countText, listText, MASK, partOf, patternOf } from '
 import { groupBy } from '../../../support/group-by.ts';
 import type { OutcomeCount } from '../../availability/outcome-counts.ts';
 import type { Guarantee, Rate } from '../guarantee.ts';
-import { combinedVerdict, type Verdict, type VerdictKind } from '../verdict.ts';
+import { verdictOnRun, type Verdict, type VerdictKind } from '../verdict.ts';
 import type { Latencies } from './latencies.ts';
 
 /** One guarantee's verdict in one run. `evidence` is undefined for a plain checker, as with `check --spec`. */
@@ -173,7 +173,7 @@ export function describeNeverFailed(calls: readonly CallCount[] = []): readonly 
 
 /** The verdicts and measurements of one run. */
 export interface ClaimResult {
-  /** The worst verdict, in the order violated, unknown, holds, vacuous. */
+  /** One run need not exercise every guarantee, so this can be `holds` although some are `vacuous`. */
   readonly verdict: VerdictKind;
   readonly guarantees: readonly GuaranteeResult[];
   readonly tradeoffs: readonly TradeoffMeasure[];
@@ -201,7 +201,7 @@ export function describeUncalled(overrides: readonly string[]): string {
 /** Restricts a result to some guarantees, and recomputes the verdict. */
 export function narrowResult(claimResult: ClaimResult, names: readonly string[]): ClaimResult {
   const guarantees = claimResult.guarantees.filter(({ name }) => names.includes(name));
-  return { ...claimResult, guarantees, verdict: combinedVerdict(guarantees) };
+  return { ...claimResult, guarantees, verdict: verdictOnRun(guarantees) };
 }
 
 /** Marks a run as having tested nothing, so `holds` becomes `vacuous`. Violations are kept. */
@@ -211,7 +211,7 @@ export function untestedResult(claimResult: ClaimResult, reason: string): ClaimR
     const { verdict, exercised } = result.verdict;
     return verdict === 'holds' ? { ...result, verdict: { verdict: 'vacuous', exercised, reason } } : result;
   });
-  return { ...claimResult, guarantees, verdict: combinedVerdict(guarantees) };
+  return { ...claimResult, guarantees, verdict: verdictOnRun(guarantees) };
 }
 
 /**

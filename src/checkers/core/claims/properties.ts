@@ -1,5 +1,5 @@
 import type { Guarantee } from '../guarantee.ts';
-import type { VerdictKind } from '../verdict.ts';
+import { combinedVerdict, type VerdictKind } from '../verdict.ts';
 import type { HistoryClaim } from './history-claim.ts';
 import type { Score } from './scorecard.ts';
 
@@ -49,8 +49,6 @@ export interface PropertyResult {
   readonly verdict: VerdictKind | undefined;
 }
 
-const WORST_FIRST: readonly VerdictKind[] = ['violated', 'unknown', 'vacuous', 'holds'];
-
 /** The guarantees of a claim that are instances of a property. */
 export function instancesOf(
   { name }: Property,
@@ -70,5 +68,5 @@ export function checkProperty(
   const of = [...new Set(instances.map((instance) => instance.property!.of))].join(', ');
   const verdicts = instances.map(({ name }) => score.guarantees.find((scored) => scored.name === name)?.verdict);
   if (verdicts.every((verdict) => verdict === undefined)) return { of, verdict: undefined };
-  return { of, verdict: WORST_FIRST.find((kind) => verdicts.some((verdict) => (verdict ?? 'vacuous') === kind)) };
+  return { of, verdict: combinedVerdict(verdicts.map((verdict = 'vacuous') => ({ verdict }))) };
 }

@@ -1,9 +1,9 @@
-import { countOf, countText, listText } from '../../../history/text/plain-text.ts';
+import { countOf, countText } from '../../../history/text/plain-text.ts';
 import { groupBy } from '../../../support/group-by.ts';
 import { addOutcomes } from '../../availability/outcome-counts.ts';
 import {
   type Anomaly,
-  combinedVerdict,
+  verdictOnRun,
   type Exercised,
   overallVerdict,
   type Verdict,
@@ -58,6 +58,8 @@ export interface Score extends Pick<ClaimResult, 'calls' | 'faultEffects' | 'cli
   readonly tradeoffs: readonly TradeoffMeasure[];
   /** Totals over all runs; for `serveAgainMicros`, the maximum. */
   readonly availabilityCost: AvailabilityCost;
+  /** The guarantees and the CAP choice that no run exercised. Set by `judgeScore`. */
+  readonly notTested?: readonly string[];
   /** The distinct caveats of all runs. A caveat that applies to only some runs says which ones. */
   readonly caveats?: readonly string[];
   /** The requested kinds of faults that occurred in none of the runs. */
@@ -84,14 +86,6 @@ export function partialScore(score: Score, reason: string | undefined): Score {
   );
   const verdict = overallVerdict([score.verdict, 'unknown']);
   return { ...score, verdict, guarantees, caveats: [...(score.caveats ?? []), reason] };
-}
-
-/** Adjusts the score of a search that is meant to test the whole claim: it can't hold if a guarantee was never tested. */
-export function requiringAll(score: Score): Score {
-  const untested = score.guarantees.flatMap(({ name, verdict }) => (verdict === 'vacuous' ? name : []));
-  if (score.verdict !== 'holds' || untested.length === 0) return score;
-  const advice = `no run tested ${listText(untested)}. Give the runs what is missing, or change the claim`;
-  return { ...score, verdict: 'vacuous', caveats: [advice, ...(score.caveats ?? [])] };
 }
 
 const KINDS: readonly VerdictKind[] = ['violated', 'unknown', 'holds', 'vacuous'];
@@ -166,7 +160,7 @@ export class ScoreTally {
     if (this.#uncalled?.length) caveats.push(describeUncalled(this.#uncalled));
     const skippedFaults = [...this.#skipped.values()].filter(({ kind }) => !this.#injected.has(kind));
     return {
-      verdict: combinedVerdict(guarantees),
+      verdict: verdictOnRun(guarantees),
       runs: this.#runs,
       guarantees,
       tradeoffs: [...this.#tradeoffs.values()],

@@ -198,7 +198,7 @@ export function HistoryHeader({ checked, view }: HeaderProps): VNode {
         <dl class="card">
           <dt>Verdict</dt>
           <dd>
-            <VerdictMark verdict={combinedVerdict(view.guarantees)} />
+            <VerdictMark verdict={checked.verdict ?? combinedVerdict(view.guarantees)} />
           </dd>
           <dt>Operations</dt>
           <dd>

@@ -32,6 +32,7 @@ export function indexPage(view: ReportView): string {
         <p class="overline">capcheck report</p>
         <h1 class="sentence">{kept ?? verdict}</h1>
         <p class="lead">{kept === undefined ? runsSentence(groups, names) : verdict}</p>
+        <NotTested view={view} />
         <div class="toolbar">
           <nav aria-label="Sections">
             <ul>
@@ -48,6 +49,14 @@ export function indexPage(view: ReportView): string {
       {sections.map(({ content }) => content)}
     </main>,
   );
+}
+
+/** What a narrowed search has ruled out. */
+function NotTested({ view }: { readonly view: ReportView }): VNode | null {
+  const lists = (view.measured.rows ?? [])
+    .filter((row) => isBug(row) && row.verdict !== 'violated')
+    .flatMap(({ system, notTested = [] }) => (notTested.length === 0 ? [] : `${notTested.join(', ')} (${system})`));
+  return lists.length === 0 ? null : <p class="quiet">Not tested: {lists.join('; ')}.</p>;
 }
 
 interface Section {
@@ -120,6 +129,7 @@ function namesText(systems: readonly string[]): string {
 /** Sentences about what the counts of runs leave out. */
 function doubtsAbout({ cases, groups, measured: { rows = [] } }: ReportView): readonly string[] {
   const untested = rows.filter((row) => isBug(row) && row.verdict === 'vacuous').map(({ system }) => system);
+  const undecided = rows.filter((row) => isBug(row) && row.verdict === 'unknown' && row.incomplete === undefined);
   const outdated = rows.filter((row) => isBug(row) && row.isOtherCode === true).map(({ system }) => system);
   const failing = new Set(groups.correct.filter(isViolated).map(({ system }) => system));
   const open = cases.filter(
@@ -127,6 +137,9 @@ function doubtsAbout({ cases, groups, measured: { rows = [] } }: ReportView): re
   );
   return [
     ...(untested.length === 0 ? [] : [`The runs left a claim untested for ${namesText(untested)}.`]),
+    ...(undecided.length === 0
+      ? []
+      : [`The verdict is unknown for ${namesText(undecided.map(({ system }) => system))}.`]),
     ...(open.length === 0
       ? []
       : [`${countOf(open.length, 'earlier failure is', 'earlier failures are')} not known to be fixed.`]),

@@ -56,9 +56,7 @@ export function statisticsOf({ tradeoffs }: Score): readonly string[] {
 
 /** Lines about what the runs could not test or decide, and about processes that exited. */
 export function notesOf(score: Score): readonly string[] {
-  const reasons = score.guarantees.flatMap(({ verdict, reason, isRequired }) =>
-    score.verdict === 'vacuous' || (verdict === 'vacuous' && isRequired === true) ? (reason ?? []) : [],
-  );
+  const reasons = score.verdict === 'vacuous' ? score.guarantees.flatMap(({ reason }) => reason ?? []) : [];
   const unknown = score.guarantees.filter(
     ({ runs, reason }) => runs.unknown > 0 && reason !== undefined && score.caveats?.includes(reason) !== true,
   );

@@ -9,7 +9,7 @@ import { disruptionsBetween, disruptionsDuring, readFaultSpans } from '../../../
 import { isStopping } from '../../../checkers/core/cluster/fault-states.ts';
 import type { Guarantee } from '../../../checkers/core/guarantee.ts';
 import { isMarkedFinal } from '../../../checkers/core/operations/final-reads.ts';
-import { required, vacuousIf } from '../../../checkers/core/untested.ts';
+import { vacuousIf } from '../../../checkers/core/untested.ts';
 import { withHints } from '../../../checkers/core/verdict.ts';
 import type { History, Invocation } from '../../../history/history.ts';
 import { ModuleError } from '../../../support/errors.ts';
@@ -33,7 +33,7 @@ export function capClaimOf(test: ServiceTest): Pick<CapClaim, 'cap' | 'failoverM
 }
 
 /**
- * The guarantees to add to those that a test lists. A test can't pass unless it has exercised each of them.
+ * The guarantees to add to those that a test lists.
  *
  * @throws ModuleError if a part of the choice would go unchecked
  */
@@ -55,7 +55,7 @@ export function capGuaranteesOf(test: ServiceTest, listed: readonly Guarantee[])
   );
   return all.slice(listed.length).map(({ isDerived: _, ...derived }) => {
     const { check, notes, promise } = adapted.find(({ name }) => name === derived.name) ?? derived;
-    return required({ ...derived, check, promise, ...(notes && { notes }) });
+    return { ...derived, check, promise, ...(notes && { notes }) };
   });
 }
 

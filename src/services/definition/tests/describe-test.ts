@@ -1,7 +1,6 @@
 import { REPLICA, replicasAgree } from '../../../checkers/convergence/replicas-agree.ts';
-import type { Guarantee } from '../../../checkers/core/guarantee.ts';
 import { withoutUnsentEffects } from '../../../checkers/core/operations/unsent-requests.ts';
-import { required, unlessUntested, vacuousIf, withFirstRequired } from '../../../checkers/core/untested.ts';
+import { askedFor, required, unlessUntested, vacuousIf } from '../../../checkers/core/untested.ts';
 import { PROBE, PROBE_OBSERVATION } from '../../../checkers/recovery/probes.ts';
 import { RECOVERY } from '../../../checkers/recovery/recovery.ts';
 import type { System } from '../../../definition/systems/system.ts';
@@ -118,15 +117,6 @@ function buildCapTopology(test: Test): Topology {
   return buildTopology(servers, { homes, clients: test.clients });
 }
 
-/**
- * Combines the workload's guarantees with the test's own. To pass, a test must exercise all of its own guarantees, and
- * the workload's first (main) guarantee.
- */
-function guaranteesOf(workload: Workload, own: readonly Guarantee[]): readonly Guarantee[] {
-  if (own.length === 0) return workload.guarantees;
-  return [...withFirstRequired(workload.guarantees), ...own.map(required)];
-}
-
 /** A service test's workload, with the test's own guarantees and the built-in ones added. */
 export function withAllGuarantees(test: ServiceTest): Workload {
   const { workload, guarantees, statesGuarantees, singleRequests } = test;
@@ -139,7 +129,7 @@ export function withAllGuarantees(test: ServiceTest): Workload {
   const recovery = isReplicated && compared.length === 0 ? { ...RECOVERY, notes: () => [NOT_COMPARED] } : RECOVERY;
   if (workload.guarantees.length === 0 && !statesGuarantees)
     return { ...workload, observations, guarantees: [exits, vacuousIf(recovery, () => NO_GUARANTEES), ...compared] };
-  const others = guaranteesOf(workload, guarantees)
+  const others = askedFor(workload.guarantees, guarantees)
     .filter(({ name }) => name !== RECOVERY.name)
     .map((guarantee) => withoutUnsentEffects(guarantee, singleRequests));
   return { ...workload, observations, guarantees: unlessUntested(others, [exits, recovery, ...implied, ...compared]) };

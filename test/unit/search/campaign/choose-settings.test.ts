@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { System } from '../../../../src/definition/systems/system.ts';
-import { chooseSettings, isDefaultSearch } from '../../../../src/search/campaign/choose-settings.ts';
+import { chooseSettings, isNarrowedSearch } from '../../../../src/search/campaign/choose-settings.ts';
 import { composeHead } from '../../../../src/search/campaign/compose-head.ts';
 import { CATALOG, systemNamed, SYSTEMS } from '../../../helpers/bundled.ts';
 
@@ -71,8 +71,8 @@ describe('selection of runs', () => {
   test('small shares still make a default search, which must test every guarantee', () => {
     const presets = presetsOf(systemNamed('synod'));
     const system = { ...systemNamed('synod'), shares: Object.fromEntries(presets.map((name) => [name, 2])) };
-    expect(isDefaultSearch(system, presets, 2 * presets.length)).toBe(true);
-    expect(isDefaultSearch(system, presets, presets.length)).toBe(false);
+    expect(isNarrowedSearch(system, presets, 2 * presets.length)).toBe(false);
+    expect(isNarrowedSearch(system, presets, presets.length)).toBe(true);
   });
 
   test('--outside-fault-model selects the first listed fault, or the named one', () => {
