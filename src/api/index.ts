@@ -225,5 +225,5 @@ export type { FaultModel, OutsideFault, TestFaultLimits } from '../nemesis/fault
 export type { PartitionShape } from '../nemesis/partition-shapes.ts';
 export type { PresetName } from '../nemesis/preset.ts';
 export type { RunDocument } from '../report/reporters/json.ts';
-export type { NoOptions } from '../support/unknown-name-error.ts';
+export type { NoOptions } from '../support/options.ts';
 export type { KeyOptions } from '../workloads/rotating-keys.ts';

@@ -42,9 +42,6 @@ function editDistance(a: string, b: string): number {
   return row[b.length] ?? 0;
 }
 
-/** The options type for a function that takes no options. */
-export type NoOptions = Readonly<Record<string, never>>;
-
 /** @throws UnknownNameError for an option that is not in `known` */
 export function checkOptionNames(subject: string, options: object, known: readonly string[]): void {
   const unknown = Object.keys(options).find((name) => !known.includes(name));

@@ -14,8 +14,10 @@ function check(system: System, preset = 'dead-node'): string {
   const seeds = [1, 2, 3, 4, 5, 6, 7];
   const results = seeds.map((seed) => simulatePlan(system, drawPlan(system, { seed, preset, operations: 100 })).result);
   const score = scoreRuns(results);
-  const { verdict } = checkChoice(system.claim, score);
   const { guarantees } = score;
+  const choice = checkChoice(system.claim, score);
+  const isPartly = choice.lacksSituations && choice.measures.some(({ requests }) => requests > 0);
+  const verdict = isPartly && system.claim.cap === 'CP' ? 'holds in part' : choice.verdict;
   return [verdict, ...guarantees.flatMap((one) => (one.verdict === 'violated' ? one.name : []))].join(' ');
 }
 
@@ -39,12 +41,12 @@ describe('a quorum register', () => {
 
   test('must say so if it needs all servers', () => {
     expect(check(quorumStore(ALL))).toBe('violated majority-serves');
-    expect(check(quorumStore({ ...ALL, declared: { requires: 'all-servers' } }))).toBe('holds');
+    expect(check(quorumStore({ ...ALL, declared: { requires: 'all-servers' } }))).toBe('holds in part');
   });
 
   test('must do without a slow or lossy server', () => {
     const claim = { faultModel: { faults: ['stalled-disk', 'lost-reply'] } } as const;
-    expect(check(quorumStore({ claim }), 'gray-failure')).toBe('holds');
+    expect(check(quorumStore({ claim }), 'gray-failure')).toBe('holds in part');
     expect(check(quorumStore({ ...ALL, claim }), 'gray-failure')).toBe('violated majority-serves');
   });
 

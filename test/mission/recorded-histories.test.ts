@@ -20,7 +20,15 @@ test('every recorded history has a command', () => {
 });
 
 test.for(commands.map(([, check, system]) => [check!, system!] as const))('%s', async ([check, system]) => {
-  const run = (kind: string) => runCliHere('check', `histories/recorded/${check}-${kind}.jsonl`, '--claim', system);
+  const run = (kind: string) =>
+    runCliHere(
+      'check',
+      `histories/recorded/${check}-${kind}.jsonl`,
+      '--claim',
+      system,
+      '--guarantee',
+      GUARANTEES[check]!,
+    );
   const shows = (verdict: string): unknown => expect.stringContaining(`\n  ${GUARANTEES[check]}: ${verdict}`);
   expect(await run('valid')).toMatchObject({ code: 0, out: shows('holds') });
   expect(await run('violated')).toMatchObject({ code: 1, out: shows('violated') });

@@ -1,7 +1,9 @@
 import { narrow } from '../../history/canonical.ts';
 import type { History } from '../../history/history.ts';
+import { countOf } from '../../history/text/plain-text.ts';
 import { cite, sentence, type Sentence } from '../../history/text/sentence.ts';
 import { groupBy } from '../../support/group-by.ts';
+import { checkOptions, is } from '../../support/options.ts';
 import { Findings } from '../core/findings.ts';
 import type { StepBudget } from '../core/graph/path.ts';
 import { add, type Integer } from '../core/operations/integer.ts';
@@ -33,7 +35,7 @@ export interface BankOptions {
   readonly level?: string;
   /** Balances before the first transfer. Default: taken from a read that completed before any transfer began. */
   readonly opening?: Balances;
-  /** The sum of all balances. Default: the sum of `opening`, or else it is assumed from the reads. */
+  /** The sum of all balances. Default: the sum of `opening`, or else that of a read before the first transfer. */
   readonly total?: Integer | undefined;
   /** The only accounts that a read may return. Default: any account. */
   readonly accounts?: ReadonlySet<string> | undefined;
@@ -99,6 +101,13 @@ interface Replay {
  * @throws IsolationError for a level that allows wrong totals
  */
 export function checkBank(history: History, options: BankOptions = {}): Verdict {
+  checkOptions('checkBank()', options, {
+    level: is.string,
+    opening: is.object,
+    total: is.anything,
+    accounts: is.object,
+    negativeBalances: is.boolean,
+  });
   const requested = parseWorkloadLevel(LEVELS, options.level ?? 'strict-serializable');
   const { accounts } = options;
   const bank = readBank(history, accounts);
@@ -156,6 +165,19 @@ export function checkBank(history: History, options: BankOptions = {}): Verdict 
   const isCompared = balanced.length >= (stated === undefined ? 2 : 1);
   if (anomalies.length === 0 && !(isCompared && hasMoved(bank, snapshots)))
     return { verdict: 'vacuous', exercised, reason: 'balances were not read twice, or nothing was transferred' };
+  const isTotalKnown = stated !== undefined || balanced.some((read) => isOpening(read, bank));
+  if (anomalies.length === 0 && !isTotalKnown)
+    return {
+      verdict: 'vacuous',
+      exercised,
+      reason: `no read preceded the first transfer, so money may have been lost before any read. If the bank began with ${total}, add --total ${total} (option \`total\`)`,
+    };
+  if (anomalies.length === 0 && exercised.undecidedBalances > 0)
+    return {
+      verdict: 'unknown',
+      exercised,
+      reason: `too many transfers were concurrent or timed out to replay ${countOf(exercised.undecidedBalances, 'balance')}. To check only totals, add --isolation serializable`,
+    };
   const [, refuted] = REFUTES.find(([kind]) => findings.has(kind)) ?? ['', []];
   const share = `${balanced.length} of ${exercised.reads} reads`;
   return withAssumptions(workloadVerdict(requested, refuted, anomalies, exercised), [

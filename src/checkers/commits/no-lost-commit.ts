@@ -3,6 +3,7 @@ import type { History, Invocation } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.generated.ts';
 import { cite, sentence } from '../../history/text/sentence.ts';
 import { groupBy } from '../../support/group-by.ts';
+import { checkOptions, is } from '../../support/options.ts';
 import type { Guarantee } from '../core/guarantee.ts';
 import { withStandardNames } from '../core/operations/names.ts';
 import { microsOf, pairOf, resultOf } from '../core/operations/values.ts';
@@ -31,8 +32,14 @@ export interface CommitNames {
 }
 
 /** The guarantee that acknowledged appends and writes are in the last read of their key. */
-export function noLostCommit({ txn, read, write }: CommitNames): Guarantee {
-  return { ...NO_LOST_COMMIT, check: (history) => checkNoLostCommit(withStandardNames(history, { txn, read, write })) };
+export function noLostCommit(names: CommitNames): Guarantee {
+  checkOptions('noLostCommit()', names, { txn: is.string, read: is.string, write: is.string });
+  const { txn, read, write } = names;
+  return {
+    ...NO_LOST_COMMIT,
+    mentions: [txn ?? [], read ?? [], write ?? []].flat(),
+    check: (history) => checkNoLostCommit(withStandardNames(history, { txn, read, write })),
+  };
 }
 
 /**

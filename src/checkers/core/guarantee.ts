@@ -28,6 +28,8 @@ export interface Guarantee {
    * `capcheck check` reports any other field as unchecked.
    */
   readonly fields?: readonly string[];
+  /** The names of operations in the guarantee's options. A claim must declare them, so that none is misspelt. */
+  readonly mentions?: readonly string[];
   /** Every kind of anomaly that `check` can report, with a one-sentence description. */
   readonly anomalies: Readonly<Record<string, string>>;
   /** Checks a history. Must be deterministic: the same history always gets the same verdict. */

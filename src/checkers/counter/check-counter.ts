@@ -1,6 +1,7 @@
 import type { Invocation } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.generated.ts';
 import { cite, sentence } from '../../history/text/sentence.ts';
+import { checkOptions, is } from '../../support/options.ts';
 import type { Guarantee } from '../core/guarantee.ts';
 import { checkedOnline, ifViolated, type IncrementalCheck } from '../core/online/incremental-check.ts';
 import { hasFinalMarks, HINT_ON_FINAL, isMarkedFinal } from '../core/operations/final-reads.ts';
@@ -53,7 +54,9 @@ const MAX_RANGES = 4_096;
  *
  * `check` throws a HistoryError if a sum or an amount is not an integer.
  */
-export function counterBounds({ eventual = false }: { readonly eventual?: boolean } = {}): Guarantee {
+export function counterBounds(options: { readonly eventual?: boolean } = {}): Guarantee {
+  checkOptions('counterBounds()', options, { eventual: is.boolean });
+  const { eventual = false } = options;
   return {
     name: eventual ? 'pn-counter' : 'counter',
     promise: `Every ${eventual ? 'final ' : ''}read includes all acknowledged additions, and none that failed or was never requested.`,

@@ -1,8 +1,9 @@
+import { checkOptions } from '../../support/options.ts';
 import type { Guarantee } from '../core/guarantee.ts';
 import { checkedOnline } from '../core/online/incremental-check.ts';
 import type { EffectAnomaly } from './effects.ts';
 import { ExactlyOnceCheck } from './exactly-once-check.ts';
-import type { ExactlyOnceOptions } from './options.ts';
+import { EXACTLY_ONCE_OPTIONS, type ExactlyOnceOptions } from './options.ts';
 
 const ANOMALIES: Readonly<Record<EffectAnomaly, string>> = {
   lost: 'A request was acknowledged, or its effect was seen, but the effect is missing.',
@@ -34,8 +35,9 @@ const ANOMALIES: Readonly<Record<EffectAnomaly, string>> = {
  * ```
  */
 export function exactlyOnce(options: ExactlyOnceOptions): Guarantee {
+  checkOptions('exactlyOnce()', options, EXACTLY_ONCE_OPTIONS);
   validate(options);
-  const { reads, deliveries, order, atLeastOnce = false } = options;
+  const { requests, reads, deliveries, order, atLeastOnce = false } = options;
   const anomalies = Object.entries(ANOMALIES).filter(
     ([kind]) => !(kind === 'duplicate' && atLeastOnce) && !(kind === 'reordered' && order === undefined),
   );
@@ -49,6 +51,10 @@ export function exactlyOnce(options: ExactlyOnceOptions): Guarantee {
     ...(reads !== undefined && (reads.complete ?? 'final') === 'final' && { fields: ['final?'] }),
     evidence: reads?.observed === true || deliveries?.observed === true ? 'white-box' : 'black-box',
     ...(deliveries !== undefined && deliveries.observed !== true && { parameters: { maxInDoubt } }),
+    mentions: [
+      requests.f,
+      ...[reads, deliveries].map((one) => (one === undefined || one.observed ? [] : one.f)),
+    ].flat(),
     anomalies: Object.fromEntries(anomalies),
     ...checkedOnline(
       `every request and delivery, since either can be repeated at any time, and ${order === undefined ? 'the latest read of each scope' : 'every read'}`,
@@ -57,18 +63,11 @@ export function exactlyOnce(options: ExactlyOnceOptions): Guarantee {
   };
 }
 
-function validate({ requests, reads, deliveries, order, matches }: ExactlyOnceOptions): void {
+function validate({ requests, reads, deliveries, matches }: ExactlyOnceOptions): void {
   const sources = [reads, deliveries].filter((source) => source !== undefined);
   if (sources.length === 0) throw new TypeError('exactlyOnce needs `reads` or `deliveries` to see the effects');
   if (sources.some(({ content }) => content !== undefined) !== (requests.content !== undefined))
     throw new TypeError('exactlyOnce needs `content` for the requests and for their effects, or for neither');
   if (matches !== undefined && requests.content === undefined)
     throw new TypeError('exactlyOnce needs `content` to select what `matches` compares');
-  for (const [option, value, ...known] of [
-    ['order', order, 'real-time', 'per-sender'],
-    ['reads.complete', reads?.complete, 'final', 'last', 'every'],
-    ['deliveries.due', deliveries?.due, 'end', 'immediately'],
-  ] as const)
-    if (typeof value === 'string' && !known.some((name) => name === value))
-      throw new TypeError(`unknown ${option} "${value}". Available: ${known.join(', ')}`);
 }

@@ -4,12 +4,13 @@ import type { Invocation } from '../../history/history.ts';
 import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
 import { isFields } from '../../history/text/values.ts';
 import { groupBy } from '../../support/group-by.ts';
+import { checkOptions, is } from '../../support/options.ts';
 import { Findings } from '../core/findings.ts';
 import type { Guarantee } from '../core/guarantee.ts';
 import { checkedOnline, ifViolated, type IncrementalCheck } from '../core/online/incremental-check.ts';
 import { resultOf } from '../core/operations/values.ts';
 import { type Verdict, verdictOf } from '../core/verdict.ts';
-import { access, type Accessor } from './options.ts';
+import { access, ACCESSOR, type Accessor, NAMES } from './options.ts';
 
 /** Options of {@link idempotentReplies}. */
 export interface IdempotencyOptions {
@@ -36,11 +37,18 @@ export interface IdempotencyOptions {
  * ```
  */
 export function idempotentReplies(options: IdempotencyOptions): Guarantee {
+  checkOptions('idempotentReplies()', options, {
+    f: NAMES,
+    key: is.required(ACCESSOR),
+    finalErrors: is.strings,
+    matches: is.function,
+  });
   return {
     name: 'idempotent-replies',
     promise:
       'Repeating a request under its idempotency key returns the same reply, and a different request under the same key is rejected.',
     evidence: 'black-box',
+    mentions: [options.f].flat(),
     anomalies: {
       'differing-replies': 'Two successful requests with the same idempotency key got different replies.',
       'refused-and-accepted': 'The same request was both rejected with a final error and carried out.',

@@ -1,6 +1,7 @@
 import { HistoryError, show } from '../../history/history-error.ts';
 import type { Operation } from '../../history/operation.generated.ts';
 import { isFields } from '../../history/text/values.ts';
+import { is, type Rule, type Schema } from '../../support/options.ts';
 import type { Effects } from './effects.ts';
 
 /** Selects operations of a history, and locates the requests or effects in their values. */
@@ -76,6 +77,32 @@ export interface ExactlyOnceOptions {
   /** Words to use in anomaly messages instead of `item` and `delivered`. */
   readonly words?: Effects['words'];
 }
+
+export const NAMES: Rule = is.required(is.either(is.string, is.strings));
+export const ACCESSOR: Rule = is.either(is.string, is.function);
+const SOURCE: Schema<EffectSource> = { f: NAMES, items: ACCESSOR, id: ACCESSOR, content: ACCESSOR, scope: ACCESSOR };
+
+export const EXACTLY_ONCE_OPTIONS: Schema<ExactlyOnceOptions> = {
+  name: is.string,
+  requests: is.required(is.fields({ ...SOURCE, sender: ACCESSOR, finalErrors: is.strings })),
+  reads: is.fields({
+    ...SOURCE,
+    observed: is.boolean,
+    complete: is.either(is.oneOf(['final', 'last', 'every']), is.function),
+  }),
+  deliveries: is.fields({
+    ...SOURCE,
+    observed: is.boolean,
+    due: is.either(is.oneOf(['end', 'immediately']), is.function),
+    maxInDoubt: is.nonNegative,
+    distinctBy: ACCESSOR,
+  }),
+  matches: is.function,
+  order: is.oneOf(['real-time', 'per-sender']),
+  atLeastOnce: is.boolean,
+  requireRepeat: is.boolean,
+  words: is.fields({ noun: is.object, verb: is.object, content: is.object }),
+};
 
 /**
  * Selects part of a value: the name of a field, or a function. Annotate the function's first parameter with your own

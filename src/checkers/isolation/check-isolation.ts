@@ -1,6 +1,7 @@
 import { canonicalText, identityOf } from '../../history/canonical.ts';
 import type { History } from '../../history/history.ts';
 import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
+import { checkOptions, is, type Schema } from '../../support/options.ts';
 import { type InitialValues, nameOfKey } from '../core/operations/initial-values.ts';
 import { withOtherType } from '../core/operations/values.ts';
 import type { Exercised, Verdict } from '../core/verdict.ts';
@@ -19,7 +20,7 @@ import {
   LevelPlacement,
   withinSteps,
 } from './level-placement.ts';
-import { describeMissingAtEnd, hasEffectiveWrite } from './lost-writes.ts';
+import { describeMissingAtEnd, hasEffectiveWrite, withFinalReads } from './lost-writes.ts';
 import { readTransactions } from './read-transactions.ts';
 import type { TransactionKind, Transactions } from './transactions.ts';
 
@@ -45,6 +46,17 @@ export interface IsolationOptions {
   /** Called as soon as the level is decided, if an explanation or the search for other levels is still to come. */
   readonly onDecided?: (verdict: 'holds' | 'violated', exercised: Exercised) => void;
 }
+
+const ISOLATION_OPTIONS: Schema<IsolationOptions> = {
+  level: is.required(is.string),
+  workload: is.required(is.string),
+  assume: is.listOf(is.anything),
+  stepBudget: is.nonNegative,
+  memoryBytes: is.nonNegative,
+  initial: is.either(is.object, is.function),
+  allLevels: is.boolean,
+  onDecided: is.function,
+};
 
 const WORKLOADS: readonly TransactionKind[] = ['list-append', 'rw-register', 'key-value'];
 
@@ -95,6 +107,7 @@ interface KeyFacts {
  * ```
  */
 export function checkIsolation(history: History, options: IsolationOptions): Verdict {
+  checkOptions('checkIsolation()', options, ISOLATION_OPTIONS);
   parseLevel(options.level);
   if (!WORKLOADS.includes(options.workload))
     throw new IsolationError(`unknown workload "${options.workload}". Available: ${WORKLOADS.join(', ')}`);
@@ -179,6 +192,10 @@ export function checkTransactions(transactions: Transactions, options: Isolation
       ...(hint === undefined ? {} : { hints: [hint] }),
     };
   }
+  const withLosses = withFinalReads({ verdict, ...common }, transactions);
+  if (withLosses.verdict === 'violated') return withLosses;
+  if (transactions.whyUntested !== undefined)
+    return { verdict: 'vacuous', exercised, reason: transactions.whyUntested };
   const order = placement.serialOrder(level);
   if (order === undefined) return { verdict, ...common };
   const operations = Array.from(order, (t) => citedIndex(transactions, t));

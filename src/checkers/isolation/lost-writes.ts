@@ -1,5 +1,5 @@
 // Looks for acknowledged writes that the store has lost. Levels without real time may allow that, but users want to
-// know anyway, so the verdict carries a warning. The rules are our own. Here, each transaction completes before the
+// know anyway, so the verdict carries a warning. If a read that is marked `final?` lacks such a write, it is a violation. The rules are our own. Here, each transaction completes before the
 // next begins:
 //
 //   T1: append(x, 1)
@@ -10,8 +10,11 @@
 // that began after T1 was acknowledged: 1 is lost. Without T2, and with an empty read, 1 would only be missing at the
 // end, and the warning would say that the read may have been stale.
 
-import { sameValue } from '../../history/canonical.ts';
+import { identityOf, sameValue } from '../../history/canonical.ts';
 import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
+import { groupBy } from '../../support/group-by.ts';
+import { Findings } from '../core/findings.ts';
+import type { Holds, Violated } from '../core/verdict.ts';
 import { describeStep, describeWrite, ownerOf, stepValueOf } from './describe.ts';
 import { agrees } from './key-value/values.ts';
 import type { ListVersions } from './list-versions.ts';
@@ -176,6 +179,58 @@ export function describeMissingAtEnd(transactions: Transactions): Sentence | und
   const { read, write } = missing;
   const last = isList ? lists.lengthOf(read) - 1 : undefined;
   return sentence`Transaction ${describeWrite(transactions, write)} was acknowledged, but is missing from the last read of that key: ${ownerOf(transactions, read)} began later and ${describeStep(transactions, read, last)}. The write is lost, unless that read was stale.`;
+}
+
+/** A level may allow stale reads, but a read that is marked `final?` must reflect every acknowledged write. */
+export function withFinalReads(verdict: Holds, transactions: Transactions): Holds | Violated {
+  if (transactions.finalInvocations.size === 0 || !transactions.hasRealTime) return verdict;
+  const ops = Array.from({ length: transactions.opCount }, (_, op) => op);
+  const writes = ops.filter((op) => transactions.isWrite(op) && transactions.outcomeOfOp(op) !== 'fail');
+  const writesByKey = groupBy(writes, (op) => transactions.keyOf(op));
+  const findings = new Findings();
+  for (const read of ops) {
+    const position = transactions.invokedAt(transactions.transactionOf(read));
+    if (!transactions.isRead(read) || !transactions.finalInvocations.has(position)) continue;
+    const own = writesByKey.get(transactions.keyOf(read)) ?? [];
+    const isMissing = missingFrom(transactions, read, own);
+    const lost = own.find(
+      (write) => transactions.outcomeOfOp(write) === 'ok' && beganAfter(transactions, read, write) && isMissing(write),
+    );
+    if (lost === undefined) continue;
+    findings.add(
+      'lost-write',
+      () =>
+        sentence`Transaction ${describeWrite(transactions, lost)} was acknowledged and then lost: ${ownerOf(transactions, read)} is a final read, and ${describeStep(transactions, read)}. The level allows stale reads, but not those marked final.`,
+    );
+  }
+  const [first, ...others] = findings.all();
+  if (first === undefined) return verdict;
+  const { certificate: _, warnings: __, ...common } = verdict;
+  return { ...common, verdict: 'violated', anomalies: [first, ...others] };
+}
+
+/**
+ * Tells which of a key's writes a read certainly lacks. The writes of a register may take effect in any order, so that
+ * is certain only for its initial value, and for a value that the writer had read.
+ */
+function missingFrom(transactions: Transactions, read: number, writes: readonly number[]): (write: number) => boolean {
+  const value = stepValueOf(transactions, read);
+  if (transactions.workload === 'list-append') {
+    const elements = new Set((value as readonly unknown[]).map(identityOf));
+    return (write) => !elements.has(identityOf(transactions.valueOf(write)));
+  }
+  const written = writes.map((write) => stepValueOf(transactions, write));
+  if (value === undefined || written.includes(undefined)) return () => false;
+  const key = transactions.keyOf(read);
+  const sources = writes.filter((_, i) => sameValue(written[i], value));
+  if (sameValue(value, transactions.initial[key])) return () => sources.length === 0;
+  return (write) => {
+    if (sources.length !== 1 || sources[0] === write) return false;
+    for (let op = transactions.firstOp(transactions.transactionOf(write)); op < write; op++)
+      if (transactions.isRead(op) && transactions.keyOf(op) === key && sameValue(stepValueOf(transactions, op), value))
+        return true;
+    return false;
+  };
 }
 
 /** Whether any write had a visible effect: it was acknowledged, or a read returned a non-initial value. */

@@ -5,6 +5,7 @@ import type { Operation } from '../../history/operation.generated.ts';
 import { doubled, ValueColumn } from '../../history/value-column.ts';
 import { initialValueOf, type InitialValues } from '../core/operations/initial-values.ts';
 import { describeUncheckedResult, hasUncheckedResult } from '../core/operations/signatures.ts';
+import { noOutcomes, whyNeverSucceeded } from '../core/untested.ts';
 import {
   type MicroOperation,
   microOperations,
@@ -57,6 +58,8 @@ export class TransactionsBuilder {
   readonly #opValue = new ValueColumn();
   readonly #lists = new ReadListsBuilder();
   readonly #assumed = new Set<string>();
+  readonly #finalInvocations = new Set<number>();
+  readonly #kinds = noOutcomes();
   #position = 0;
   #count = 0;
   #opCount = 0;
@@ -138,6 +141,8 @@ export class TransactionsBuilder {
       keys: this.#keys,
       initial: this.#keys.map((key) => initialValueOf(this.#initial, key)),
       assumed: [...this.#assumed],
+      finalInvocations: this.#finalInvocations,
+      whyUntested: whyNeverSucceeded([this.#kinds]),
     });
   }
 
@@ -161,6 +166,7 @@ export class TransactionsBuilder {
     this.#completeIndex[open.transaction] = completion.index;
     this.#completeTime[open.transaction] = completion.time;
     const isAcknowledged = outcome === 'ok';
+    if (open.invoke['final?'] === true || completion['final?'] === true) this.#finalInvocations.add(open.position);
     this.#take(open, outcome, isAcknowledged ? completion : open.invoke, isAcknowledged ? position : open.position);
   }
 
@@ -174,6 +180,7 @@ export class TransactionsBuilder {
       this.#assumed.add(`${f} is not a transaction and changed nothing`);
       return;
     }
+    if (outcome !== 'info') this.#kinds[outcome].add(f);
     // Check that the completion matches the invocation. Key-value transactions were already checked when they were
     // converted to reads and writes.
     if (outcome === 'ok' && this.#workload !== 'key-value' && invoke['key'] === undefined && micros !== invoke.value)

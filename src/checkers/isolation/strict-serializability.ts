@@ -1,4 +1,5 @@
 import { History } from '../../history/history.ts';
+import { checkOptions, is } from '../../support/options.ts';
 import type { Guarantee } from '../core/guarantee.ts';
 import { withStandardNames } from '../core/operations/names.ts';
 import { checkIsolation } from './check-isolation.ts';
@@ -46,13 +47,16 @@ export const SERIALIZABILITY_ANOMALIES: Guarantee['anomalies'] = {
  * const guarantees = [strictSerializability({ txn: 'transact' })];
  * ```
  */
-export function strictSerializability({ txn }: { readonly txn: string }): Guarantee {
+export function strictSerializability(options: { readonly txn: string }): Guarantee {
+  checkOptions('strictSerializability()', options, { txn: is.required(is.string) });
+  const { txn } = options;
   return {
     name: 'strict-serializability',
     property: { name: 'external-consistency', of: 'transactions' },
     promise: 'Transactions behave as if they ran one at a time, in an order consistent with real time.',
     evidence: 'black-box',
     isPrefixClosed: true,
+    mentions: [txn],
     anomalies: SERIALIZABILITY_ANOMALIES,
     check(history) {
       const transactions = new History(withStandardNames(history, { txn }).operations.filter(({ f }) => f === 'txn'));

@@ -1,7 +1,7 @@
 import type { History } from '../../history/history.ts';
-import { listText } from '../../history/text/plain-text.ts';
 import { UnknownNameError } from '../../support/unknown-name-error.ts';
 import type { Guarantee } from '../core/guarantee.ts';
+import { isMarkedFinal } from '../core/operations/final-reads.ts';
 import { type InitialValues, toInitialValues } from '../core/operations/initial-values.ts';
 import { type Verdict, verdictOf, withAssumptions } from '../core/verdict.ts';
 import { checkLevel, quickVerdict } from '../timestamps/check-timestamps.ts';
@@ -13,6 +13,8 @@ import type { Assumption } from './assumptions.ts';
 import type { IsolationOptions } from './check-isolation.ts';
 import { isolation, ISOLATION_ANOMALIES } from './isolation.ts';
 import { IsolationError, type IsolationLevel, parseLevel } from './level.ts';
+import { withFinalReads } from './lost-writes.ts';
+import { readTransactions } from './read-transactions.ts';
 import type { TransactionKind } from './transactions.ts';
 
 /** How transactions are checked. */
@@ -113,19 +115,13 @@ function isolationByTimestamps(given: string, kind: TransactionKind, initial: In
   // The verdict on an isolation level already states that it assumes the timestamps.
   const assume = (verdict: Verdict, { assumed }: TimestampedInput): Verdict =>
     withAssumptions(needingReads(verdict), isExternal ? ['timestamps', ...assumed] : assumed);
-  // Neither the name of these reads nor a mark says whether they may be stale.
-  const doubtfulReads = ({ unmarkedReads }: TimestampedInput): readonly string[] =>
-    [...unmarkedReads].filter((f) => level.strongReads?.has(f) === false && !/stale|snapshot/i.test(f));
   const check = (history: History): Verdict => {
     const input = new TimestampedInput(kind);
     for (const operation of history.operations) input.push(operation);
-    const verdict = checkLevel(history, level, initial);
-    const names = verdict.verdict === 'holds' ? doubtfulReads(input) : [];
-    if (names.length === 0) return assume(verdict, input);
-    const strong = checkLevel(history, externalLevel([...(level.strongReads ?? []), ...names]), initial);
-    if (strong.verdict === 'holds') return assume(strong, input);
-    const reason = `the history is valid only if ${listText(names)} may read the past. If so, record "strong": false; if not, use --rename ${names[0]}=txn`;
-    return { verdict: 'unknown', exercised: verdict.exercised, reason };
+    const verdict = assume(checkLevel(history, level, initial), input);
+    if (verdict.verdict !== 'holds' || level.order === 'realtime' || !history.invocations.some(isMarkedFinal))
+      return verdict;
+    return withFinalReads(verdict, readTransactions(history, kind, initial));
   };
   return {
     name,
@@ -136,7 +132,7 @@ function isolationByTimestamps(given: string, kind: TransactionKind, initial: In
       ? EXTERNAL_CONSISTENCY.promise
       : `The store's timestamps order the transactions as ${name} requires.`,
     evidence: 'black-box',
-    fields: ['commitTimestamp', 'startTimestamp', 'readTimestamp', ...(isExternal ? ['strong'] : [])],
+    fields: ['final?', 'commitTimestamp', 'startTimestamp', 'readTimestamp', ...(isExternal ? ['strong'] : [])],
     reading: { isClientIrrelevant: name === 'strict-serializable' },
     anomalies: {
       ...ISOLATION_ANOMALIES,
@@ -149,11 +145,13 @@ function isolationByTimestamps(given: string, kind: TransactionKind, initial: In
       if (level.base !== 'serializable' || !file.isRegular) return check(await file.history());
       const builder = new TimestampedBuilder(level, initial);
       const input = new TimestampedInput(kind);
+      let hasFinalReads = false;
       await file.operations((operation) => {
+        hasFinalReads ||= operation['final?'] === true;
         input.push(operation);
         builder.push(operation);
       });
-      const verdict = doubtfulReads(input).length > 0 ? undefined : quickVerdict(builder.finish(), level);
+      const verdict = hasFinalReads && level.order !== 'realtime' ? undefined : quickVerdict(builder.finish(), level);
       return verdict === undefined ? check(await file.history()) : assume(verdict, input);
     },
   };

@@ -17,7 +17,15 @@ export interface Moment {
 /** The contents of `Transactions`, whose methods say what each column means. */
 export interface TransactionColumns extends Pick<
   Transactions,
-  'workload' | 'historyLength' | 'hasRealTime' | 'lists' | 'keys' | 'initial' | 'assumed'
+  | 'workload'
+  | 'historyLength'
+  | 'hasRealTime'
+  | 'lists'
+  | 'keys'
+  | 'initial'
+  | 'assumed'
+  | 'finalInvocations'
+  | 'whyUntested'
 > {
   readonly outcome: readonly Outcome[];
   readonly process: Int32Array;
@@ -53,6 +61,10 @@ export class Transactions {
   readonly initial: readonly unknown[];
   /** The assumptions about operations that are not transactions, and about results that are not checked. */
   readonly assumed: readonly string[];
+  /** The positions at which the transactions that are marked `final?` were invoked. */
+  readonly finalInvocations: ReadonlySet<number>;
+  /** Set if some kind of operation only ever failed. */
+  readonly whyUntested: string | undefined;
   readonly #columns: TransactionColumns;
   /** The columns that inner loops read have their own fields, which saves a load on each read. */
   readonly #outcome: readonly Outcome[];
@@ -74,6 +86,8 @@ export class Transactions {
     this.keys = columns.keys;
     this.initial = columns.initial;
     this.assumed = columns.assumed;
+    this.finalInvocations = columns.finalInvocations;
+    this.whyUntested = columns.whyUntested;
     this.#columns = columns;
     this.#outcome = columns.outcome;
     this.#invokedAt = columns.invokedAt;

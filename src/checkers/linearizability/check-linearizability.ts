@@ -3,7 +3,9 @@ import type { History } from '../../history/history.ts';
 import { HistoryError, show } from '../../history/history-error.ts';
 import { FAIL, INVOKE, OK } from '../../history/operation.ts';
 import { sentence } from '../../history/text/sentence.ts';
+import { checkOptions, is, type Schema } from '../../support/options.ts';
 import { describeUncheckedResult } from '../core/operations/signatures.ts';
+import { type KindsByOutcome, whyNeverSucceeded } from '../core/untested.ts';
 import type { Exercised, Verdict } from '../core/verdict.ts';
 import { namesIn } from './advice.ts';
 import { type BudgetOptions, type BudgetShare, budgetsOf, WHOLE_BUDGET } from './budgets.ts';
@@ -60,6 +62,7 @@ export function checkLinearizability(
   history: History,
   options: LinearizabilityOptions & { readonly independent?: boolean },
 ): Verdict {
+  checkOptions('checkLinearizability()', options, LINEARIZABILITY_OPTIONS);
   return checkLinearizabilityOfColumns(columnsOf(history, { independent: options.independent ?? false }), options);
 }
 
@@ -88,6 +91,21 @@ export interface LinearizabilityOptions extends RejectionOptions, BudgetOptions 
   /** If false, stops at the first non-linearizable object without building a counterexample. Default: true. */
   readonly explain?: boolean;
 }
+
+export const LINEARIZABILITY_OPTIONS: Schema<LinearizabilityOptions & { readonly independent?: boolean }> = {
+  spec: is.required(is.either(is.string, is.object)),
+  initial: is.anything,
+  independent: is.boolean,
+  fs: is.strings,
+  rejections: is.either(is.false, is.recordOf(is.string)),
+  maelstromErrors: is.boolean,
+  requireConcurrency: is.boolean,
+  trustHints: is.boolean,
+  generic: is.boolean,
+  explain: is.boolean,
+  stepBudget: is.nonNegative,
+  memoryBytes: is.nonNegative,
+};
 
 /** @throws HistoryError for an operation, a value or an initial state that the spec does not know */
 export function checkColumns(
@@ -192,7 +210,7 @@ function checkCalls(
       ...(checked.undecided.length === 0 ? {} : { undecidedKeys: checked.undecided.length }),
       searchSteps: checked.steps,
     },
-    ...evidenceIn(columns, partitions, spec, initial),
+    ...evidenceIn(columns, partitions, spec, initial, options.fs),
     leftOut: options.fs === undefined ? [] : namesIn(columns).filter((name) => !options.fs!.includes(name)),
     rejected: [],
     otherErrors: [],
@@ -266,7 +284,7 @@ export function whyVacuous(
   spec: Spec,
   exercised: Exercised,
   options: Pick<LinearizabilityOptions, 'fs' | 'requireConcurrency'>,
-  { canBreak, hasEffect }: Evidence,
+  { canBreak, hasEffect, kinds }: Evidence,
 ): string | undefined {
   if (exercised['operations'] === 0)
     return options.fs === undefined
@@ -278,18 +296,32 @@ export function whyVacuous(
     return `no ${spec.readOnly.join(' or ')} completed, so there is nothing to check`;
   if (!canBreak) return 'no result could have been wrong, whatever the store did';
   if (!hasEffect) return 'no update succeeded, and every read returned the initial state';
-  if (options.requireConcurrency !== true) return undefined;
-  if (exercised['concurrentPairs'] === 0)
+  if (options.requireConcurrency === true && exercised['concurrentPairs'] === 0)
     return 'no two operations on one object overlapped in time, so concurrency was not tested';
-  return undefined;
+  return whyNeverSucceeded(kinds);
 }
 
-export function evidenceIn(columns: Columns, partitions: readonly Partition[], spec: Spec, initial: unknown): Evidence {
+export function evidenceIn(
+  columns: Columns,
+  partitions: readonly Partition[],
+  spec: Spec,
+  initial: unknown,
+  only: readonly string[] | undefined,
+): Evidence {
   const { values } = columns;
   const hasEffect = partitions.some(({ calls }) =>
     calls.ret.some((end, row) => end !== NEVER && showsEffect(spec, initial, callOfRow(calls, row, spec, values))),
   );
-  return { canBreak: canBreak(columns, partitions, spec, initial), hasEffect };
+  return { canBreak: canBreak(columns, partitions, spec, initial), hasEffect, kinds: [kindsIn(columns, spec, only)] };
+}
+
+function kindsIn(columns: Columns, spec: Spec, only: readonly string[] | undefined): KindsByOutcome {
+  const types = new Uint8Array(columns.fNames.length);
+  for (let position = 0; position < columns.length; position++)
+    if (processAt(columns, position) >= 0) types[fIdAt(columns, position)]! |= 1 << typeAt(columns, position);
+  const namesWith = (type: number): Set<string> =>
+    new Set(columns.fNames.filter((f, id) => types[id]! & (1 << type) && (only ?? spec.operations).includes(f)));
+  return { ok: namesWith(OK), fail: namesWith(FAIL) };
 }
 
 /** Whether a completed call proves that an update took effect. */

@@ -1,5 +1,6 @@
 import { History } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.generated.ts';
+import { checkOptions, is } from '../../support/options.ts';
 import { clientOf, readTopology } from '../core/cluster/topology.ts';
 import type { Guarantee } from '../core/guarantee.ts';
 import { type Access, type KeyOperations, readAccesses, unknownOperation } from '../core/operations/accesses.ts';
@@ -39,7 +40,9 @@ export interface RegisterNames {
  * const guarantees = [linearizableRegisters({ read: 'get', write: 'put', ignore: ['ping'] })];
  * ```
  */
-export function linearizableRegisters({ read = 'read', write = 'write', ignore = [] }: RegisterNames = {}): Guarantee {
+export function linearizableRegisters(names: RegisterNames = {}): Guarantee {
+  checkOptions('linearizableRegisters()', names, { read: is.string, write: is.string, ignore: is.strings });
+  const { read = 'read', write = 'write', ignore = [] } = names;
   const isOfRegister = (operation: Operation): boolean => {
     if (typeof operation.process === 'string') return false;
     if (operation.f === read || operation.f === write) return true;

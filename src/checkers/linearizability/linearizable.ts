@@ -1,6 +1,7 @@
 import { type History, NO_REAL_TIME } from '../../history/history.ts';
 import { HistoryError } from '../../history/history-error.ts';
 import { isPair } from '../../history/text/values.ts';
+import { checkOptions } from '../../support/options.ts';
 import { UnknownNameError } from '../../support/unknown-name-error.ts';
 import type { Guarantee } from '../core/guarantee.ts';
 import { reportingMalformedResults } from '../core/operations/malformed-results.ts';
@@ -8,6 +9,7 @@ import { listOf, resultParts } from '../core/operations/signatures.ts';
 import {
   checkLinearizability,
   checkLinearizabilityOfColumns,
+  LINEARIZABILITY_OPTIONS,
   type LinearizabilityOptions,
 } from './check-linearizability.ts';
 import { REGISTER_ANOMALIES } from './linearizable-registers.ts';
@@ -54,6 +56,7 @@ const ANOMALIES: Guarantee['anomalies'] = {
  * ```
  */
 export function linearizable(options: LinearizabilityOptions & { readonly independent?: boolean }): Guarantee {
+  checkOptions('linearizable()', options, LINEARIZABILITY_OPTIONS);
   const { spec: given, independent = false, fs = [], rejections } = options;
   const spec = typeof given === 'string' ? specOf(given) : given;
   const unknown = fs.find((f) => !spec.operations.includes(f));

@@ -102,6 +102,7 @@ export function joinFindings(
     fallbacks,
     canBreak: found.some(({ canBreak }) => canBreak),
     hasEffect: found.some(({ hasEffect }) => hasEffect),
+    kinds: found.flatMap(({ kinds }) => kinds),
     leftOut: [...new Set(found.flatMap(({ leftOut }) => leftOut))],
     rejected: [...new Set(found.flatMap(({ rejected }) => rejected))],
     otherErrors: [...new Set(found.flatMap(({ otherErrors }) => otherErrors))],

@@ -1,3 +1,4 @@
+import type { KindsByOutcome } from '../core/untested.ts';
 import type { Exercised } from '../core/verdict.ts';
 import type { ObjectOrder } from './certificate.ts';
 import type { FoundViolation } from './explain/counterexample.ts';
@@ -8,6 +9,8 @@ export interface Evidence {
   readonly canBreak: boolean;
   /** Whether any update is known to have taken effect. If not, even a store that drops every update would pass. */
   readonly hasEffect: boolean;
+  /** One entry for each part of the history. */
+  readonly kinds: readonly KindsByOutcome[];
 }
 
 /** The verdicts on the objects of a history, as plain data that can be sent to another thread. */

@@ -10,13 +10,21 @@ import {
 import { type Columns, columnsOf } from '../../history/columns.ts';
 import type { History } from '../../history/history.ts';
 import { cite, sentence } from '../../history/text/sentence.ts';
+import { checkOptions } from '../../support/options.ts';
 import type { StepBudget } from '../core/graph/path.ts';
 import { noteSearchSteps } from '../core/long-search.ts';
 import type { Anomaly, Exercised, Verdict } from '../core/verdict.ts';
 import { budgetsOf } from './budgets.ts';
 import type { CallTable } from './call-table.ts';
 import type { ObjectOrder } from './certificate.ts';
-import { evidenceIn, exerciseOf, initialOf, type LinearizabilityOptions, whyVacuous } from './check-linearizability.ts';
+import {
+  evidenceIn,
+  exerciseOf,
+  initialOf,
+  LINEARIZABILITY_OPTIONS,
+  type LinearizabilityOptions,
+  whyVacuous,
+} from './check-linearizability.ts';
 import { processAt, recordedIndexAt } from './events.ts';
 import { citeAt, describeCall, describeState, onKey } from './explain/cite-call.ts';
 import { callOfRow, type Partition, partitionCalls, withoutDrains, withDefaults } from './partition.ts';
@@ -68,6 +76,7 @@ export interface SecondOpinion {
  * @throws HistoryError if an operation or value doesn't match the spec
  */
 export function checkWithPorcupine(history: History, options: PorcupineOptions): SecondOpinion {
+  checkOptions('checkWithPorcupine()', options, LINEARIZABILITY_OPTIONS);
   const spec = typeof options.spec === 'string' ? specOf(options.spec) : options.spec;
   const recorded = columnsOf(history, { independent: options.independent ?? false });
   const columns = withDefaults(withoutDrains(recorded, spec)?.columns ?? recorded, spec);
@@ -104,7 +113,7 @@ export function checkWithPorcupine(history: History, options: PorcupineOptions):
     objects.map(({ operations }) => operations),
     objects.map(({ longestFirst }) => longestFirst),
   );
-  const vacuous = whyVacuous(spec, exercised, options, evidenceIn(columns, partitions, spec, initial));
+  const vacuous = whyVacuous(spec, exercised, options, evidenceIn(columns, partitions, spec, initial, options.fs));
   const verdict = opinionOn(observed.columns, objects, exercised, extended, initial, vacuous);
   const warned = verdict.verdict === 'holds' && warnOfUnmatched(options, observed.errors, observed.otherErrors);
   return {

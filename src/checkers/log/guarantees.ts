@@ -1,3 +1,4 @@
+import { checkOptions, is } from '../../support/options.ts';
 import type { Guarantee } from '../core/guarantee.ts';
 import { ATOMIC_TRANSACTIONS } from './atomic-transactions.ts';
 import { Log, type LogDialect } from './log.ts';
@@ -11,6 +12,14 @@ import { RECORD_ORDER } from './record-order.ts';
  * limits from the servers.
  */
 export function logGuarantees(dialect: LogDialect = {}): readonly Guarantee[] {
+  checkOptions('logGuarantees()', dialect, {
+    names: is.fields({ send: is.string, poll: is.string, txn: is.string, assign: is.string, subscribe: is.string }),
+    transactions: is.strings,
+    aborted: is.strings,
+    batchedSends: is.boolean,
+    generationOf: is.function,
+    floorOf: is.function,
+  });
   const all = [
     NO_LOST_RECORD,
     NO_DUPLICATE_RECORD,

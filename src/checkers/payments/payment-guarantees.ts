@@ -103,7 +103,7 @@ export function paymentGuarantees(design: PaymentDesign, hasProvider: boolean): 
       }),
     );
     const shapes = { ...REQUEST_SHAPES, ...(guarantee === listed && LIST_SHAPES) };
-    return validated({ ...guarantee, ...checked }, { ...REQUEST_RULES, shapes });
+    return validated({ ...guarantee, ...checked, mentions: [] }, { ...REQUEST_RULES, shapes });
   });
 }
 

@@ -1,11 +1,13 @@
 import { type LoggedAttempt, OutcomeLog } from '../../history/outcome-log.ts';
 import { words } from '../../history/text/plain-text.ts';
 import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
+import { checkOptions, is } from '../../support/options.ts';
 import type { Guarantee } from '../core/guarantee.ts';
 import { type Anomaly, type Verdict, verdictOf } from '../core/verdict.ts';
 import {
   byOperation,
   type FaultWindows,
+  PROGRESS_OPTIONS,
   type ProgressOptions,
   underFaults,
   type Windows,
@@ -42,11 +44,13 @@ export interface SuccessOptions extends ProgressOptions {
  * ```
  */
 export function operationsSucceed(options: SuccessOptions = {}): ProgressGuarantee {
+  checkOptions('operationsSucceed()', options, { ...PROGRESS_OPTIONS, scope: is.oneOf(SUCCESS_SCOPES) });
   const checkLog = (log: OutcomeLog): Verdict => checkSuccess(windowsOf(log, options), options);
   return {
     name: 'operations-succeed',
     promise: `Each kind of operation succeeds at least once${(options.scope ?? 'overall') === 'overall' ? '' : ', including during faults'}.`,
     evidence: 'black-box',
+    mentions: options.fs ?? [],
     assumesSingleFaults: (options.scope ?? 'overall') !== 'overall',
     anomalies: {
       'never-succeeded': 'One kind of operation never succeeded.',

@@ -4,6 +4,7 @@ import { faultEventOf, type FaultInterval, pairFaults } from '../../history/faul
 import { isMarker, readFaultNames } from '../../history/fault-names.ts';
 import type { LoggedAttempt, OutcomeLog } from '../../history/outcome-log.ts';
 import { groupBy } from '../../support/group-by.ts';
+import { is, type Schema } from '../../support/options.ts';
 
 /** Selects which operations count as progress, and which failures count as valid answers. */
 export interface ProgressOptions {
@@ -14,6 +15,12 @@ export interface ProgressOptions {
   /** Operation declarations, for histories that don't include any. Their `rejections` count as expected errors. */
   readonly operations?: Readonly<Record<string, Pick<OperationClass, 'access' | 'rejections'>>>;
 }
+
+export const PROGRESS_OPTIONS: Schema<ProgressOptions> = {
+  fs: is.strings,
+  expectedErrors: is.strings,
+  operations: is.recordOf(is.object),
+};
 
 /** The operations that were invoked in some consecutive phases (see `LoggedAttempt`). */
 export interface FaultWindow {

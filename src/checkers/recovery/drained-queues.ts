@@ -1,6 +1,7 @@
 import { HistoryError, show } from '../../history/history-error.ts';
 import type { Operation } from '../../history/operation.generated.ts';
 import { cite, sentence } from '../../history/text/sentence.ts';
+import { checkOptions, is } from '../../support/options.ts';
 import { readCore } from '../core/cluster/core.ts';
 import type { Guarantee } from '../core/guarantee.ts';
 import { fieldsOf } from '../core/operations/values.ts';
@@ -21,7 +22,9 @@ interface DrainedQueuesOptions {
  * All queues are empty after the recovery time. Servers report each queue in an observation with the value
  * `{ queue: string, pending: number }`. O(observations).
  */
-export function drainedQueues({ observation, needsAllServers = false }: DrainedQueuesOptions): Guarantee {
+export function drainedQueues(options: DrainedQueuesOptions): Guarantee {
+  checkOptions('drainedQueues()', options, { observation: is.required(is.string), needsAllServers: is.boolean });
+  const { observation, needsAllServers = false } = options;
   return {
     name: 'drained-queues',
     promise: 'Once the system has had time to recover from its faults, its queues are empty.',

@@ -1,6 +1,7 @@
 import type { History, Invocation } from '../../history/history.ts';
 import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
 import { groupBy } from '../../support/group-by.ts';
+import { checkOptions, is } from '../../support/options.ts';
 import { NANOS_PER_MICRO } from '../../support/units.ts';
 import { isAnswered, isServedWell } from '../availability/answers.ts';
 import { readCore } from '../core/cluster/core.ts';
@@ -32,7 +33,15 @@ export interface Objective {
  * requests must be answered in time and without `isDegraded`. Older requests that are still waiting count as late. If
  * the run's last requests are served, a violation is reported as `slow-recovery` instead of `metastable-failure`.
  */
-export function goodputRecovery({ withinMicros, recoveryMicros, percent, minRequests = 6 }: Objective): Guarantee {
+export function goodputRecovery(options: Objective): Guarantee {
+  const micros = is.required(is.nonNegative);
+  checkOptions('goodputRecovery()', options, {
+    withinMicros: micros,
+    recoveryMicros: micros,
+    percent: is.required(is.percent),
+    minRequests: is.positiveInteger,
+  });
+  const { withinMicros, recoveryMicros, percent, minRequests = 6 } = options;
   const objective = { withinMicros, recoveryMicros, percent, minRequests };
   return {
     name: 'goodput-recovery',

@@ -4,6 +4,7 @@ import { HistoryError, show } from '../../history/history-error.ts';
 import { isStuckEvent, type Stuck, type TaskWait, type WaitingTask } from '../../history/observations.ts';
 import type { Operation } from '../../history/operation.generated.ts';
 import { cite, sentence, type Sentence } from '../../history/text/sentence.ts';
+import { checkOptions, type NoOptions } from '../../support/options.ts';
 import { Cluster } from '../core/cluster/cluster.ts';
 import { isOfCore, readCore } from '../core/cluster/core.ts';
 import { readFaultSpans } from '../core/cluster/fault-spans.ts';
@@ -60,7 +61,8 @@ export const LIVENESS: Guarantee = {
  * const guarantees = [linearizableRegisters(), liveness()];
  * ```
  */
-export function liveness(): Guarantee {
+export function liveness(options: NoOptions = {}): Guarantee {
+  checkOptions('liveness()', options, {});
   return LIVENESS;
 }
 

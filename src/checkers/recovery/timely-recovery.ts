@@ -2,6 +2,7 @@ import { HistoryError } from '../../history/history-error.ts';
 import { type LoggedAttempt, OutcomeLog } from '../../history/outcome-log.ts';
 import { cite, sentence, type Sentence } from '../../history/text/sentence.ts';
 import { groupBy } from '../../support/group-by.ts';
+import { checkOptions, is } from '../../support/options.ts';
 import { NANOS_PER_MICRO } from '../../support/units.ts';
 import { type Anomaly, type Verdict, verdictOf } from '../core/verdict.ts';
 import { citeAttempt, citeFault, type ProgressGuarantee, whyNoFault } from '../progress/check-progress.ts';
@@ -10,6 +11,7 @@ import {
   type FaultWindow,
   type FaultWindows,
   firstAnswerNanos,
+  PROGRESS_OPTIONS,
   type ProgressOptions,
   type Windows,
   windowsOf,
@@ -44,6 +46,7 @@ interface Outage {
  * ```
  */
 export function timelyRecovery(options: RecoveryOptions): ProgressGuarantee {
+  checkOptions('timelyRecovery()', options, { ...PROGRESS_OPTIONS, maxRecoveryMicros: is.required(is.nonNegative) });
   const { maxRecoveryMicros } = options;
   const checkLog = (log: OutcomeLog): Verdict => {
     if (!log.hasTimes && log.entries.length > 0)
@@ -54,6 +57,7 @@ export function timelyRecovery(options: RecoveryOptions): ProgressGuarantee {
     name: 'timely-recovery',
     promise: 'After each fault, every kind of operation succeeds again within the recovery time, and keeps succeeding.',
     evidence: 'black-box',
+    mentions: options.fs ?? [],
     parameters: { maxRecoveryMicros },
     anomalies: {
       'slow-recovery': 'Operations succeeded again after a fault, but later than the recovery time allows.',

@@ -1,8 +1,10 @@
 import type { History } from '../../history/history.ts';
 import { HistoryError } from '../../history/history-error.ts';
 import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
+import { checkOptions, is, type Rule } from '../../support/options.ts';
 import { Findings, withEvidence } from '../core/findings.ts';
 import type { Guarantee, Tradeoff } from '../core/guarantee.ts';
+import { KEY_OPERATIONS } from '../core/operations/accesses.ts';
 import { type Verdict, verdictOf } from '../core/verdict.ts';
 import { findStaleReads, type StalenessBound, type StaleRead, type VersionOptions } from './stale-reads.ts';
 
@@ -11,6 +13,10 @@ export interface StalenessOptions extends VersionOptions {
   /** The kind of anomaly to report. Default: `stale-beyond-bound`. */
   readonly kind?: string | ((stale: StaleRead) => string);
 }
+
+export const STALENESS_BOUND: Rule = is.required(
+  is.fields({ micros: is.either(is.nonNegative, is.function), versions: is.wholeNumber }),
+);
 
 const KIND = 'stale-beyond-bound';
 
@@ -39,6 +45,7 @@ export function boundedStaleness(
     check: (history) => checkStaleness(history, typeof options === 'function' ? options(history) : options),
   };
   if (typeof options === 'function') return guarantee;
+  validate('boundedStaleness()', options);
   const { bound } = options;
   const parameters =
     'micros' in bound ? { maxStalenessMicros: bound.micros } : { maxStalenessVersions: bound.versions };
@@ -55,7 +62,7 @@ export function boundedStaleness(
  * bound.
  *
  * @throws HistoryError for an unknown operation, a repeated value, or a time bound on a history without times
- * @throws RangeError for a negative bound or a fraction of a version
+ * @throws TypeError for a negative bound or a fraction of a version
  *
  * @example
  * ```ts
@@ -65,8 +72,10 @@ export function boundedStaleness(
  * ```
  */
 export function checkStaleness(history: History, options: StalenessOptions): Verdict {
+  validate('checkStaleness()', options);
   const { bound, kind = KIND } = options;
-  validate(history, bound);
+  if ('micros' in bound && history.invocations.length > 0 && !history.hasTimes)
+    throw new HistoryError('the history has no times; specify the staleness bound in versions');
   const { reads, checked, stale, unsettled } = findStaleReads(history, bound, options, 'read');
   const findings = new Findings();
   for (const found of stale)
@@ -111,14 +120,15 @@ export function staleReads(
   };
 }
 
-function validate(history: History, bound: StalenessBound): void {
-  if ('versions' in bound) {
-    if (!Number.isInteger(bound.versions) || bound.versions < 0)
-      throw new RangeError(`invalid staleness bound: versions must be a non-negative integer, got ${bound.versions}`);
-  } else if (typeof bound.micros !== 'function' && !(bound.micros >= 0))
-    throw new RangeError(`invalid staleness bound: micros must be a non-negative number, got ${bound.micros}`);
-  else if (history.invocations.length > 0 && !history.hasTimes)
-    throw new HistoryError('the history has no times; specify the staleness bound in versions');
+function validate(subject: string, options: StalenessOptions): void {
+  checkOptions(subject, options, {
+    bound: STALENESS_BOUND,
+    operations: is.fields(KEY_OPERATIONS),
+    versioned: is.boolean,
+    kind: is.either(is.string, is.function),
+  });
+  if (Object.keys(options.bound).length !== 1)
+    throw new TypeError(`the bound of ${subject} needs either "micros" or "versions".`);
 }
 
 function describe(history: History, stale: StaleRead, { versioned = false }: VersionOptions): Sentence {

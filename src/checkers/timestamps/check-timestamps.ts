@@ -2,6 +2,7 @@ import { identityOf } from '../../history/canonical.ts';
 import type { History } from '../../history/history.ts';
 import { countOf } from '../../history/text/plain-text.ts';
 import { cite, sentence } from '../../history/text/sentence.ts';
+import { checkOptions, is } from '../../support/options.ts';
 import { Findings } from '../core/findings.ts';
 import type { InitialValues } from '../core/operations/initial-values.ts';
 import { type Anomaly, type Verdict, verdictOf, withHints } from '../core/verdict.ts';
@@ -14,6 +15,7 @@ import { isPlainlyConsistent, TimestampedBuilder, type TimestampedColumns } from
 import { compareEvents, listEvents } from './events.ts';
 import { Sweep } from './sweep.ts';
 import {
+  indexOf,
   introduceTimestamped,
   type KeyAccess,
   name,
@@ -38,14 +40,12 @@ export interface TimestampOptions {
  * @throws IsolationError for any other level; HistoryError if a timestamp is invalid or missing
  */
 export function checkTimestamps(history: History, options: TimestampOptions): Verdict {
+  checkOptions('checkTimestamps()', options, { level: is.required(is.string), initial: is.anything });
   return checkLevel(history, parseTimestampLevel(options.level), options.initial);
 }
 
 export interface ExternalConsistencyOptions extends Pick<TimestampOptions, 'initial'> {
-  /**
-   * Names of read-only operations that must respect real time. Others with a `readTimestamp` may be stale. Default:
-   * read, txn.
-   */
+  /** Declares that only the read-only operations with these names must respect real time. Default: all must. */
   readonly strongReads?: readonly string[];
 }
 
@@ -59,7 +59,9 @@ export interface ExternalConsistencyOptions extends Pick<TimestampOptions, 'init
  * @throws HistoryError if a timestamp is invalid or missing
  */
 export function checkExternalConsistency(history: History, options: ExternalConsistencyOptions = {}): Verdict {
-  return checkLevel(history, externalLevel(options.strongReads), options.initial);
+  checkOptions('checkExternalConsistency()', options, { strongReads: is.strings, initial: is.anything });
+  const { strongReads, initial } = options;
+  return checkLevel(history, externalLevel(strongReads && ((f) => strongReads.includes(f))), initial);
 }
 
 /** @throws HistoryError if a timestamp is invalid, or one that the level needs is missing */
@@ -110,7 +112,10 @@ function sweepHistory(
   for (const event of events) checkFloor(event, floors[event.operation.number], order, findings);
   const anomalies = findings.all();
   if (anomalies.length > 0 && level.name === 'external-consistency')
-    return buildVerdict([...findStaleReads(operations), ...anomalies], columns, level);
+    return withHints(
+      buildVerdict([...findStaleReads(operations), ...anomalies], columns, level),
+      hintOnStale(operations, anomalies),
+    );
   if (anomalies.length > 0 || skipped === 0) return buildVerdict(anomalies, columns, level);
 
   const choices = new Choices();
@@ -130,6 +135,15 @@ function sweepHistory(
   }
   const reason = `transactions of unknown outcome wrote the same values as others, and the search for the writers that ${countOf(skipped, 'read')} saw ran out of steps; write unique values, or check without timestamps`;
   return { verdict: 'unknown', exercised: columns.exercised, reason };
+}
+
+/** Advises on a read that broke real-time order, if it has a name of its own, and so may be meant to read the past. */
+function hintOnStale(operations: readonly TimestampedOperation[], anomalies: readonly Anomaly[]): readonly string[] {
+  const cited = new Set(anomalies.flatMap((one) => (one.kind === 'stale-order' ? one.operations : [])));
+  const read = operations.find(
+    (one) => one.kind === 'strong-read' && cited.has(indexOf(one)) && !['read', 'txn'].includes(one.invoke.f),
+  );
+  return read === undefined ? [] : [`if ${read.invoke.f} may read the past, record it with "strong": false`];
 }
 
 function buildVerdict(

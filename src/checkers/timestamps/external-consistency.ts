@@ -1,6 +1,8 @@
+import { checkOptions, is } from '../../support/options.ts';
 import type { Guarantee } from '../core/guarantee.ts';
 import { standardName, withStandardNames } from '../core/operations/names.ts';
-import { checkExternalConsistency } from './check-timestamps.ts';
+import { checkLevel } from './check-timestamps.ts';
+import { externalLevel } from './level.ts';
 
 export const EXTERNAL_CONSISTENCY: Omit<Guarantee, 'check'> = {
   name: 'external-consistency',
@@ -34,7 +36,7 @@ export interface TimestampedNames {
 }
 
 /**
- * {@link checkExternalConsistency} as a guarantee for a claim. It checks the timestamps of all operations, and the values of
+ * `checkExternalConsistency` as a guarantee for a claim. It checks the timestamps of all operations, and the values of
  * transactions (lists of micro-operations) and of the named reads and writes.
  *
  * @example
@@ -44,17 +46,15 @@ export interface TimestampedNames {
  * const guarantees = [externalConsistency({ read: 'get', write: 'put', staleReads: ['snapshot'] })];
  * ```
  */
-export function externalConsistency({ read, write, staleReads = [] }: TimestampedNames = {}): Guarantee {
+export function externalConsistency(options: TimestampedNames = {}): Guarantee {
+  checkOptions('externalConsistency()', options, { read: is.string, write: is.string, staleReads: is.strings });
+  const { read, write, staleReads = [] } = options;
   const names = { read, write, append: undefined, cas: undefined };
   const stale = staleReads.map((f) => standardName(f, names));
+  const level = externalLevel((f) => !stale.includes(f));
   return {
     ...EXTERNAL_CONSISTENCY,
-    check(recorded) {
-      const history = withStandardNames(recorded, names);
-      const strongReads = [...new Set(history.invocations.map(({ invoke }) => invoke.f))].filter(
-        (f) => !stale.includes(f),
-      );
-      return checkExternalConsistency(history, { strongReads });
-    },
+    mentions: [read ?? [], write ?? [], staleReads].flat(),
+    check: (history) => checkLevel(withStandardNames(history, names), level),
   };
 }

@@ -8,11 +8,10 @@ export interface TimestampLevel {
   /** The order of operations that timestamps must respect. */
   readonly order: RespectedOrder;
   /**
-   * The names of the read-only operations that must respect `order`. An individual operation can override its default
-   * with a boolean `strong` field. If this set is undefined, every operation must respect `order` and `strong` is
-   * ignored.
+   * Whether a read-only operation of this name must respect `order`, unless it has a boolean `strong` field of its own.
+   * If undefined, every operation must respect `order`, and `strong` is ignored.
    */
-  readonly strongReads?: ReadonlySet<string>;
+  readonly isStrong?: (f: string) => boolean;
 }
 
 /** @throws IsolationError for an isolation level that timestamps can't decide */
@@ -30,6 +29,6 @@ export function parseTimestampLevel(given: string): TimestampLevel {
  * External consistency is strict serializability with two differences: only strong reads must respect real time, and a
  * commit precedes later operations as soon as a completed read has seen it.
  */
-export function externalLevel(strongReads: readonly string[] = ['read', 'txn']): TimestampLevel {
-  return { name: 'external-consistency', base: 'serializable', order: 'realtime', strongReads: new Set(strongReads) };
+export function externalLevel(isStrong: (f: string) => boolean = () => true): TimestampLevel {
+  return { name: 'external-consistency', base: 'serializable', order: 'realtime', isStrong };
 }

@@ -108,7 +108,7 @@ export class TimestampedBuilder {
     for (const { invoke } of this.#open.values()) this.#note(invoke, true);
     const count = this.#count;
     const [commits, strongReads, staleReads] = this.#counts;
-    const readOnly = this.#level.strongReads === undefined ? { snapshots: strongReads } : { strongReads, staleReads };
+    const readOnly = this.#level.isStrong === undefined ? { snapshots: strongReads } : { strongReads, staleReads };
     const unknownOutcomes = this.#unknownOutcomes;
     const reads = this.#reads;
     const keys = this.#keys.initial.length;

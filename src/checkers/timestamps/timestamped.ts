@@ -1,6 +1,7 @@
 import { identityOf, sameValue } from '../../history/canonical.ts';
 import type { History, Outcome } from '../../history/history.ts';
 import { HistoryError, show } from '../../history/history-error.ts';
+import { scalarsOf } from '../../history/mentions.ts';
 import type { Operation } from '../../history/operation.generated.ts';
 import { cite, sentence, type Sentence } from '../../history/text/sentence.ts';
 import { unexpectedKey } from '../core/operations/validated.ts';
@@ -166,9 +167,9 @@ export function ownWrites(accesses: readonly KeyAccess[], count: number, key: un
  *
  * @throws HistoryError if its `strong` is not a boolean
  */
-export function isStrongRead(invoke: Operation, completion: Operation, { strongReads }: TimestampLevel): boolean {
-  if (strongReads === undefined) return true;
-  const strong = completion['strong'] ?? invoke['strong'] ?? strongReads.has(invoke.f);
+export function isStrongRead(invoke: Operation, completion: Operation, { isStrong }: TimestampLevel): boolean {
+  if (isStrong === undefined) return true;
+  const strong = completion['strong'] ?? invoke['strong'] ?? isStrong(invoke.f);
   if (typeof strong === 'boolean') return strong;
   const { index } = strong === completion['strong'] ? completion : invoke;
   throw new HistoryError(`is ${show(strong)}; expected true or false`, { operation: index, field: 'strong' });
@@ -235,6 +236,8 @@ export class Writers {
   /** The number of values in the index. */
   size = 0;
   readonly #byKey = new Map<unknown, Map<unknown, TimestampedOperation>>();
+  /** The operations that may have taken effect, but have no known accesses, by each scalar of their arguments. */
+  readonly #unread = new Map<string, Operation[]>();
   #unindexed: readonly TimestampedOperation[] | undefined;
 
   /**
@@ -246,11 +249,37 @@ export class Writers {
     this.#unindexed = operations;
   }
 
-  /** Finds the writer of a value. If a complete history has several, returns the first one that was acknowledged. */
+  /**
+   * Finds the writer of a value. If a complete history has several, returns the first one that was acknowledged.
+   *
+   * @throws HistoryError if only an operation of an unknown kind may have written it
+   */
   find(key: unknown, value: unknown): TimestampedOperation | undefined {
-    for (const operation of this.#unindexed ?? []) this.add(operation);
+    for (const operation of this.#unindexed ?? []) {
+      this.add(operation);
+      if (operation.accesses.length === 0 && operation.outcome !== 'fail') this.#addUnread(operation.invoke);
+    }
     this.#unindexed = undefined;
-    return this.#byKey.get(identityOf(key))?.get(identityOf(value));
+    const writer = this.#byKey.get(identityOf(key))?.get(identityOf(value));
+    if (writer === undefined && this.#unread.size > 0) this.#refuseUnread(key, value);
+    return writer;
+  }
+
+  #addUnread(invoke: Operation): void {
+    for (const { text } of scalarsOf(invoke.value))
+      if (this.#unread.get(text)?.push(invoke) === undefined) this.#unread.set(text, [invoke]);
+  }
+
+  #refuseUnread(key: unknown, value: unknown): void {
+    const wanted = scalarsOf([value, key]).map(({ text }) => text);
+    const suspect = this.#unread
+      .get(wanted[0] ?? '')
+      ?.find((invoke) => wanted.every((text) => scalarsOf(invoke.value).some((own) => own.text === text)));
+    if (suspect === undefined || value === null) return;
+    throw new HistoryError(
+      `${suspect.f} may have written ${show(value)} to key ${show(key)}, but is not a write, append or cas of a [key, value]. Say which it is, as with --rename ${suspect.f}=write`,
+      { operation: suspect.index, field: 'f' },
+    );
   }
 
   add(operation: TimestampedOperation): void {
@@ -275,8 +304,6 @@ export class Writers {
  * cannot parse.
  */
 export class TimestampedInput {
-  /** The names of the operations with a `readTimestamp` that don't say whether they are `strong`. */
-  readonly unmarkedReads: Set<string> = new Set();
   readonly #workload: TransactionKind;
   readonly #open = new Map<number, Operation>();
   readonly #assumed = new Set<string>();
@@ -300,8 +327,6 @@ export class TimestampedInput {
     if (type === 'info' && isTimed)
       this.#assumed.add('an operation that timed out may commit at another timestamp than it recorded');
     if (type !== 'ok') return;
-    if (operation['readTimestamp'] !== undefined && (operation['strong'] ?? invoke['strong'] ?? null) === null)
-      this.unmarkedReads.add(f);
     const micros = microOperations(invoke, operation, this.#workload, position);
     if (micros === undefined) {
       if (keyAccessesOf(f, value).length > 0) return;

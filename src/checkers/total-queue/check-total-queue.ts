@@ -5,6 +5,7 @@ import { HistoryError, show } from '../../history/history-error.ts';
 import type { Operation } from '../../history/operation.generated.ts';
 import { countOf } from '../../history/text/plain-text.ts';
 import { cite, sentence, type Sentence } from '../../history/text/sentence.ts';
+import { checkOptions, is } from '../../support/options.ts';
 import { HINT_ON_FAIL } from '../core/describe.ts';
 import { Findings, withEvidence } from '../core/findings.ts';
 import type { Guarantee } from '../core/guarantee.ts';
@@ -31,7 +32,9 @@ const HINT_ON_DUPLICATES = 'if the queue may redeliver items, check it with --at
  * `check` throws a HistoryError for a malformed value, or a list that is both an item and a batch. It also throws if
  * `ack` or `nack` is used on an undelivered item, or in a queue whose items are not unique.
  */
-export function totalQueue({ atLeastOnce = false }: { readonly atLeastOnce?: boolean } = {}): Guarantee {
+export function totalQueue(options: { readonly atLeastOnce?: boolean } = {}): Guarantee {
+  checkOptions('totalQueue()', options, { atLeastOnce: is.boolean });
+  const { atLeastOnce = false } = options;
   return {
     name: 'total-queue',
     promise: `Every acknowledged item is dequeued ${atLeastOnce ? 'at least' : 'exactly'} once, and nothing is dequeued that was not enqueued.`,

@@ -129,7 +129,7 @@ export const CHECK_OPTIONS: Table<CheckFlags> = {
   ),
   total: value(
     '--total <n>',
-    'with --workload bank: the sum of all balances (default: inferred from reads)',
+    'with --workload bank: the sum of all balances (default: that of a read before the first transfer)',
     parseJsonFlag,
   ),
   accounts: value(

@@ -12,9 +12,9 @@ import { IsolationError, type IsolationLevel, parseLevel } from '../../checkers/
 import { checkLongFork } from '../../checkers/long-fork/check-long-fork.ts';
 import { checkPredicateG2 } from '../../checkers/predicate-g2/check-predicate-g2.ts';
 import { stringifyJson } from '../../history/json/exact-json.ts';
-import { checkOptions } from '../../support/unknown-name-error.ts';
 import { sorted } from '../copies.ts';
 import type { Workload } from '../workload.ts';
+import { checkWorkloadOptions } from './options.ts';
 import type { TransactionCalls, WriteStep } from './transactions.ts';
 
 export interface LevelOptions {
@@ -28,7 +28,7 @@ export interface BankWorkloadOptions extends LevelOptions {
    * If there is no such read, only totals and overdrafts are checked.
    */
   readonly initial?: unknown;
-  /** The sum of all balances, as an integer. Default: the sum of `initial`, or else inferred from the reads. */
+  /** The sum of all balances, as an integer. Default: the sum of `initial`, or else that of a read before the first transfer. */
   readonly total?: number | bigint;
   /**
    * All accounts of the bank. A read that returns any other account is a violation. By default, reads may return any
@@ -75,13 +75,7 @@ export function bank(options: BankWorkloadOptions = {}): Workload<{
   transfer(transfer: Transfer): unknown;
   read(): Readonly<Record<string, number>>;
 }> {
-  checkOptions('bank', options, {
-    isolation: undefined,
-    initial: undefined,
-    total: undefined,
-    accounts: undefined,
-    negativeBalances: undefined,
-  });
+  checkWorkloadOptions('bank()', options, ['isolation', 'initial', 'total', 'accounts', 'negativeBalances']);
   const { isolation, initial, total, negativeBalances = false } = options;
   const level = parseLevel(isolation ?? 'strict-serializable');
   const opening = toBalances(initial);
@@ -126,14 +120,20 @@ export function bank(options: BankWorkloadOptions = {}): Workload<{
       ),
     ].map((guarantee) => reportingMalformedResults(guarantee, balancesReadBy)),
     copies: { read: (balances) => [{ key: null, value: sorted([...(toBalances(balances) ?? [])]) ?? balances }] },
-    generator: (random) => ({
-      next() {
-        if (random.percent(40)) return ['read', null];
-        const [from, to = from] = random.shuffle(candidates);
-        return ['transfer', { from, to, amount: random.between(1, 5) }];
-      },
-      final: () => [['read', null]],
-    }),
+    generator(random) {
+      const started = new Set<number>();
+      return {
+        next(_id, client) {
+          // If each client begins with a read, one of them shows the opening balances.
+          const isOpening = opening === undefined && !started.has(client);
+          started.add(client);
+          if (isOpening || random.percent(40)) return ['read', null];
+          const [from, to = from] = random.shuffle(candidates);
+          return ['transfer', { from, to, amount: random.between(1, 5) }];
+        },
+        final: () => [['read', null]],
+      };
+    },
   };
 }
 
@@ -166,7 +166,7 @@ function parseAccounts(given: unknown, opening: Balances | undefined): ReadonlyS
  * ```
  */
 export function longFork(options: LevelOptions = {}): Workload<TransactionCalls<WriteStep>> {
-  checkOptions('longFork', options, { isolation: undefined });
+  checkWorkloadOptions('longFork()', options, ['isolation']);
   const { isolation = 'strict-serializable' } = options;
   const level = parseLevel(isolation);
   return {
@@ -219,7 +219,7 @@ export function longFork(options: LevelOptions = {}): Workload<TransactionCalls<
 export function causalReverse(
   options: LevelOptions = {},
 ): Workload<{ write(value: number): unknown; read(): readonly number[] }> {
-  checkOptions('causalReverse', options, { isolation: undefined });
+  checkWorkloadOptions('causalReverse()', options, ['isolation']);
   const { isolation = 'strict-serializable' } = options;
   const level = parseLevel(isolation);
   return {
@@ -271,7 +271,7 @@ export function causalReverse(
 export function g2(
   options: LevelOptions = {},
 ): Workload<{ insert(row: readonly [key: number, ids: readonly [number, null] | readonly [null, number]]): unknown }> {
-  checkOptions('g2', options, { isolation: undefined });
+  checkWorkloadOptions('g2()', options, ['isolation']);
   const { isolation = 'serializable' } = options;
   const level = parseLevel(isolation);
   return {

@@ -1,6 +1,7 @@
-import { checkOptions, type NoOptions } from '../../support/unknown-name-error.ts';
+import type { NoOptions } from '../../support/options.ts';
 import type { Workload } from '../workload.ts';
 import { RECOVERY } from '../../checkers/recovery/recovery.ts';
+import { checkWorkloadOptions } from './options.ts';
 
 /** Several checks, so that every node is likely to receive one. */
 const FINAL_CHECKS = 5;
@@ -21,7 +22,7 @@ const FINAL_CHECKS = 5;
  * ```
  */
 export function healthCheck(options: NoOptions = {}): Workload<{ check(): unknown }> {
-  checkOptions('healthCheck', options, {});
+  checkWorkloadOptions('healthCheck()', options, []);
   return {
     name: 'health-check',
     operations: { check: { access: 'write' } },

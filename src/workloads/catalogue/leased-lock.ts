@@ -1,11 +1,11 @@
 import { forEachKey } from '../../checkers/core/each-key.ts';
 import { validated } from '../../checkers/core/operations/validated.ts';
 import { LEASE_SIGNATURES } from '../../checkers/leases/lease-requests.ts';
-import { type Reentry, REENTRY_MODES } from '../../checkers/leases/lease-spec.ts';
+import type { Reentry } from '../../checkers/leases/lease-spec.ts';
 import { exclusiveLeases } from '../../checkers/leases/leased-lock.ts';
 import type { BudgetOptions } from '../../checkers/linearizability/budgets.ts';
-import { checkOptionNames, parseName } from '../../support/unknown-name-error.ts';
 import type { Workload } from '../workload.ts';
+import { checkWorkloadOptions } from './options.ts';
 
 export interface LeasedLockOptions extends BudgetOptions {
   /** The minimum lease duration, less any allowance for clock drift. With 0, a lease may expire at any time. */
@@ -40,10 +40,8 @@ export const LEASED_LOCK_OPTIONS = ['ttlMillis', 'reentry', 'stepBudget', 'memor
 export function leasedLock(
   options: LeasedLockOptions,
 ): Workload<{ acquire(owner: string): number | null | void; release(owner: string): unknown }> {
-  checkOptionNames('leasedLock()', options, LEASED_LOCK_OPTIONS);
-  if (!Number.isFinite(options.ttlMillis) || options.ttlMillis < 0)
-    throw new RangeError(`leasedLock(): ttlMillis must be a non-negative number, not ${options.ttlMillis}`);
-  const reentry = parseName('re-entry mode', options.reentry ?? 'renew', REENTRY_MODES);
+  checkWorkloadOptions('leasedLock()', options, LEASED_LOCK_OPTIONS);
+  const { reentry = 'renew' } = options;
   const grant = { access: 'write', hasResult: true, rejections: ['held'] } as const;
   return {
     name: 'leased-lock',

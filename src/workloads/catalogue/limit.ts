@@ -7,8 +7,8 @@ import type { Invocation } from '../../history/history.ts';
 import { cite, sentence } from '../../history/text/sentence.ts';
 import { isFields, phrase } from '../../history/text/values.ts';
 import { groupBy } from '../../support/group-by.ts';
-import { checkOptions } from '../../support/unknown-name-error.ts';
 import type { Workload } from '../workload.ts';
+import { checkWorkloadOptions } from './options.ts';
 
 export interface LimitOptions {
   /** The number of successes that each key allows. Default: 1. */
@@ -45,10 +45,8 @@ const takeOf = ({ invoke }: Invocation): Take => invoke.value as Take;
  * ```
  */
 export function limit(options: LimitOptions = {}): Workload<{ take(request: Take): unknown }> {
-  checkOptions('limit', options, { max: undefined });
+  checkWorkloadOptions('limit()', options, ['max']);
   const { max = 1 } = options;
-  if (!Number.isSafeInteger(max) || max < 1)
-    throw new RangeError(`limit(): max must be a positive integer, not ${max}`);
   const argument = {
     expected: '{"key": any value, "id": any value}, without other fields',
     fits: (value: unknown) => isFields(value) && 'key' in value && 'id' in value && Object.keys(value).length === 2,

@@ -11,12 +11,12 @@ import { brokerResults } from '../../checkers/log/steps.ts';
 import { streamDelivery } from '../../checkers/stream/stream-delivery.ts';
 import { totalQueue } from '../../checkers/total-queue/check-total-queue.ts';
 import type { Invocation } from '../../history/history.ts';
-import { checkOptionNames, checkOptions } from '../../support/unknown-name-error.ts';
 import { mix } from '../combinators.ts';
 import { type PaddingOptions, paddingOf, type StoredValue } from '../padding.ts';
 import type { DrawnOperation } from '../planned-operation.ts';
 import { type KeyOptions, RotatingKeys } from '../rotating-keys.ts';
 import type { Workload } from '../workload.ts';
+import { checkWorkloadOptions } from './options.ts';
 
 /** The options of `queue` and `stream`. */
 export interface QueueOptions {
@@ -54,7 +54,7 @@ export interface QueueCalls<Item = number> {
 export function queue<Padded extends boolean | number = false>(
   given: QueueOptions & PaddingOptions<Padded> = {},
 ): Workload<QueueCalls<StoredValue<NoInfer<Padded>>>> {
-  checkOptions('queue', given, { atLeastOnce: undefined, padding: undefined });
+  checkWorkloadOptions('queue()', given, ['atLeastOnce', 'padding']);
   const { padding, ...options } = given;
   return {
     name: 'queue',
@@ -106,7 +106,7 @@ export interface StreamCalls<Item = number> {
 export function stream<Padded extends boolean | number = false>(
   given: QueueOptions & PaddingOptions<Padded> = {},
 ): Workload<StreamCalls<StoredValue<NoInfer<Padded>>>> {
-  checkOptions('stream', given, { atLeastOnce: undefined, padding: undefined });
+  checkWorkloadOptions('stream()', given, ['atLeastOnce', 'padding']);
   const { padding, ...options } = given;
   return {
     name: 'stream',
@@ -178,7 +178,7 @@ export const KAFKA_OPTIONS = ['partitions', 'maxWritesPerKey', 'onlyFinalReads',
 export function kafka<Padded extends boolean | number = false>(
   options: KafkaOptions & PaddingOptions<Padded> = {},
 ): Workload<KafkaCalls<StoredValue<NoInfer<Padded>>>> {
-  checkOptionNames('kafka()', options, [...KAFKA_OPTIONS, 'padding']);
+  checkWorkloadOptions('kafka()', options, [...KAFKA_OPTIONS, 'padding']);
   const { partitions = 2, maxWritesPerKey, onlyFinalReads = false, finalPolls = FINAL_FETCHES } = options;
   const poll: DrawnOperation = ['poll', [['poll']]];
   return {

@@ -4,8 +4,9 @@ import { validated } from '../../checkers/core/operations/validated.ts';
 import { MONOTONIC } from '../../checkers/monotonic/check-monotonic.ts';
 import { isOrdered, valuesIn } from '../../checkers/monotonic/observations.ts';
 import { isPlainObject } from '../../history/canonical.ts';
-import { checkOptions, type NoOptions } from '../../support/unknown-name-error.ts';
+import type { NoOptions } from '../../support/options.ts';
 import type { Workload } from '../workload.ts';
+import { checkWorkloadOptions } from './options.ts';
 
 const VALUE = 'a number, a string, or a tuple such as [term, index]';
 const everyValue = (result: unknown, fits: (value: unknown) => boolean): boolean =>
@@ -46,7 +47,7 @@ const SHAPES: Readonly<Record<string, CallShape>> = {
 export function monotonic(
   options: NoOptions = {},
 ): Workload<{ generate(): number | string | readonly (number | string)[] }> {
-  checkOptions('monotonic', options, {});
+  checkWorkloadOptions('monotonic()', options, []);
   return {
     name: 'monotonic',
     operations: {

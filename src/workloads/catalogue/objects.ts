@@ -14,10 +14,11 @@ import {
 import { specOf } from '../../checkers/linearizability/specs/catalog.ts';
 import { SET_FULL } from '../../checkers/set-full/check-set-full.ts';
 import { UNIQUE_IDS } from '../../checkers/unique-ids/check-unique-ids.ts';
-import { checkOptionNames, checkOptions, type NoOptions } from '../../support/unknown-name-error.ts';
+import type { NoOptions } from '../../support/options.ts';
 import { sorted } from '../copies.ts';
 import { type PaddingOptions, paddingOf, type StoredValue } from '../padding.ts';
 import type { Workload } from '../workload.ts';
+import { checkWorkloadOptions } from './options.ts';
 
 export interface SetOptions<Broadcast extends boolean = boolean> {
   /** Reads the set only at the end. Otherwise, reads make up most of a long run's history. Default: false. */
@@ -53,12 +54,7 @@ export type SetCalls<Broadcast extends boolean = false, Element = number> = Broa
 export function set<Broadcast extends boolean = false, Padded extends boolean | number = false>(
   options: SetOptions<Broadcast> & PaddingOptions<Padded> = {},
 ): Workload<SetCalls<NoInfer<Broadcast>, StoredValue<NoInfer<Padded>>>> {
-  checkOptions('set', options, {
-    onlyFinalReads: undefined,
-    readPercent: undefined,
-    broadcast: undefined,
-    padding: undefined,
-  });
+  checkWorkloadOptions('set()', options, ['onlyFinalReads', 'readPercent', 'broadcast', 'padding']);
   const { onlyFinalReads = false, readPercent = 20, broadcast = false } = options;
   const add = broadcast ? 'broadcast' : 'add';
   return {
@@ -116,7 +112,7 @@ export function counter(options: CounterOptions = {}): Workload<{
   add(amount: number): unknown;
   read(): number;
 }> {
-  checkOptions('counter', options, { eventual: undefined, decrements: undefined });
+  checkWorkloadOptions('counter()', options, ['eventual', 'decrements']);
   const { eventual = false, decrements = false } = options;
   const bounds = validated(forEachKey(counterBounds({ eventual })), {
     shapes: { ...updateShapes(INTEGER), read: { result: SUM } },
@@ -159,7 +155,7 @@ export function counter(options: CounterOptions = {}): Workload<{
  * ```
  */
 export function echo(options: NoOptions = {}): Workload<{ echo(text: string): string }> {
-  checkOptions('echo', options, {});
+  checkWorkloadOptions('echo()', options, []);
   return {
     name: 'echo',
     operations: { echo: { access: 'read' } },
@@ -183,7 +179,7 @@ export function echo(options: NoOptions = {}): Workload<{ echo(text: string): st
  * ```
  */
 export function uniqueIds(options: NoOptions = {}): Workload<{ generate(): string | number }> {
-  checkOptions('uniqueIds', options, {});
+  checkWorkloadOptions('uniqueIds()', options, []);
   return {
     name: 'unique-ids',
     operations: { generate: { access: 'write', hasResult: true } },
@@ -213,7 +209,7 @@ export function uniqueIds(options: NoOptions = {}): Workload<{ generate(): strin
 export function lock(
   options: LinearizableOptions = {},
 ): Workload<{ acquire(owner: string): unknown; release(owner: string): unknown }> {
-  checkOptionNames('lock()', options, LINEARIZABLE_OPTIONS);
+  checkWorkloadOptions('lock()', options, LINEARIZABLE_OPTIONS);
   return {
     name: 'lock',
     operations: {

@@ -1,9 +1,9 @@
 import { type PaymentDesign, paymentGuarantees } from '../../checkers/payments/payment-guarantees.ts';
 import { DECLINED } from '../../checkers/payments/payment-values.ts';
 import { found, isFields, phrase, plainValue } from '../../history/text/values.ts';
-import { checkOptions } from '../../support/unknown-name-error.ts';
 import { sorted } from '../copies.ts';
 import type { Workload } from '../workload.ts';
+import { checkWorkloadOptions } from './options.ts';
 
 /** The value of a `charge`. */
 export interface Charge {
@@ -60,14 +60,14 @@ const RETRY_WINDOW = 4;
  * ```
  */
 export function payments(options: PaymentsOptions = {}): Workload<PaymentCalls> {
-  checkOptions('payments', options, {
-    accounts: undefined,
-    retryPercent: undefined,
-    conflictPercent: undefined,
-    provider: undefined,
-    keysPerAccount: undefined,
-    ignoreFields: undefined,
-  });
+  checkWorkloadOptions('payments()', options, [
+    'accounts',
+    'retryPercent',
+    'conflictPercent',
+    'provider',
+    'keysPerAccount',
+    'ignoreFields',
+  ]);
   const { accounts = 3, retryPercent = 40, conflictPercent = 0, provider = false, keysPerAccount = false } = options;
   const names = Array.from({ length: accounts }, (_, i) => `account-${i}`);
   return {

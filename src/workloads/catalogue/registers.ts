@@ -21,11 +21,11 @@ import { boundedStaleness } from '../../checkers/staleness/check-staleness.ts';
 import { sameValue } from '../../history/canonical.ts';
 import { HistoryError } from '../../history/history-error.ts';
 import { isPair } from '../../history/text/values.ts';
-import { checkOptionNames, checkOptions } from '../../support/unknown-name-error.ts';
 import { mapNumbers, type PaddingOptions, paddingOf, type StoredValue } from '../padding.ts';
 import type { DrawnOperation } from '../planned-operation.ts';
 import { type KeyOptions, RotatingKeys } from '../rotating-keys.ts';
 import type { Workload } from '../workload.ts';
+import { checkWorkloadOptions } from './options.ts';
 
 const KEYS: readonly string[] = ['x', 'y', 'z'];
 
@@ -101,12 +101,12 @@ export interface CasRegisterCalls<Independent extends boolean = false, Value = n
 export function register<Independent extends boolean = false, Padded extends boolean | number = false>(
   given: RegisterOptions<Independent> & PaddingOptions<Padded> = {},
 ): Workload<RegisterCalls<NoInfer<Independent>, StoredValue<NoInfer<Padded>>>> {
-  checkOptionNames('register()', given, [...REGISTER_OPTIONS, 'padding']);
+  checkWorkloadOptions('register()', given, [...REGISTER_OPTIONS, 'padding']);
   const { padding: _, ...options } = given;
   return {
     name: 'register',
     operations: OPERATIONS,
-    guarantees: [linearizable({ ...options, spec: 'register' })],
+    guarantees: [linearizable({ ...ofCheck(options), spec: 'register' })],
     generator: registerGenerator(options, 0),
     ...registerValues(given),
   };
@@ -133,12 +133,12 @@ export function register<Independent extends boolean = false, Padded extends boo
 export function casRegister<Independent extends boolean = false, Padded extends boolean | number = false>(
   given: RegisterOptions<Independent> & PaddingOptions<Padded> = {},
 ): Workload<CasRegisterCalls<NoInfer<Independent>, StoredValue<NoInfer<Padded>>>> {
-  checkOptionNames('casRegister()', given, [...REGISTER_OPTIONS, 'padding']);
+  checkWorkloadOptions('casRegister()', given, [...REGISTER_OPTIONS, 'padding']);
   const { padding: _, ...options } = given;
   return {
     name: 'cas-register',
     operations: WITH_CAS,
-    guarantees: [linearizable({ ...options, spec: 'cas-register' })],
+    guarantees: [linearizable({ ...ofCheck(options), spec: 'cas-register' })],
     generator: registerGenerator(options, 40),
     ...registerValues(given),
   };
@@ -149,13 +149,22 @@ export function casRegister<Independent extends boolean = false, Padded extends 
  * (22) are checked as observations of the key.
  */
 export function linKv(options: Omit<RegisterOptions, 'independent'> = {}): Workload<CasRegisterCalls<true>> {
-  checkOptionNames('linKv()', options, LIN_KV_OPTIONS);
+  checkWorkloadOptions('linKv()', options, LIN_KV_OPTIONS);
   return {
     ...casRegister({ ...options, independent: true }),
     name: 'lin-kv',
     operations: { ...OPERATIONS, cas: { access: 'write', rejections: ['key-does-not-exist', 'precondition-failed'] } },
-    guarantees: [linearizable({ ...options, spec: 'cas-register', independent: true, maelstromErrors: true })],
+    guarantees: [linearizable({ ...ofCheck(options), spec: 'cas-register', independent: true, maelstromErrors: true })],
   };
+}
+
+function ofCheck({
+  readers: _,
+  keyCount: __,
+  maxWritesPerKey: ___,
+  ...others
+}: RegisterOptions): LinearizableOptions & Pick<RegisterOptions, 'independent'> {
+  return others;
 }
 
 export interface ReplicaReadOptions {
@@ -185,7 +194,7 @@ export interface SessionsOptions extends ReplicaReadOptions {
  * ```
  */
 export function sessions(options: SessionsOptions = {}): Workload<RegisterCalls<true>> {
-  checkOptions('sessions', options, { cache: undefined, initial: undefined, guarantees: SESSION_GUARANTEES });
+  checkWorkloadOptions('sessions()', options, ['cache', 'initial', 'guarantees']);
   const { guarantees = SESSION_GUARANTEES } = options;
   return {
     name: guarantees.length === 1 ? guarantees[0]! : 'session-guarantees',
@@ -218,7 +227,7 @@ export interface StalenessWorkloadOptions extends ReplicaReadOptions {
  * ```
  */
 export function staleness(options: StalenessWorkloadOptions): Workload<RegisterCalls<true>> {
-  checkOptions('staleness', options, { cache: undefined, initial: undefined, maxStaleness: undefined });
+  checkWorkloadOptions('staleness()', options, ['cache', 'initial', 'maxStaleness']);
   return {
     name: 'bounded-staleness',
     operations: WITH_SYNONYMS,

@@ -12,8 +12,8 @@ import { phrase } from '../../history/text/values.ts';
 import { InvalidTestError } from '../../support/errors.ts';
 import { groupBy } from '../../support/group-by.ts';
 import { MICROS_PER_MILLI, NANOS_PER_MICRO } from '../../support/units.ts';
-import { checkOptions } from '../../support/unknown-name-error.ts';
 import type { Workload } from '../workload.ts';
+import { checkWorkloadOptions } from './options.ts';
 
 export interface SemaphoreOptions {
   /** The number of simultaneous holders. Default: 1, a lock or lease. */
@@ -52,11 +52,8 @@ const MAX_STEPS = 9;
  * ```
  */
 export function semaphore(options: SemaphoreOptions = {}): Workload<{ hold(request: Hold): unknown }> {
-  checkOptions('semaphore', options, { permits: undefined, toleranceMillis: undefined });
+  checkWorkloadOptions('semaphore()', options, ['permits', 'toleranceMillis']);
   const { permits = 1, toleranceMillis = 300 } = options;
-  for (const [name, value] of Object.entries({ permits, toleranceMillis }))
-    if (!Number.isSafeInteger(value) || value < 1)
-      throw new RangeError(`semaphore(): ${name} must be a positive integer, not ${value}`);
   const toleratedSteps = Math.ceil(toleranceMillis / STEP_MILLIS);
   const hold = (holder: string, steps: number) =>
     ['hold', { holder, steps: toleratedSteps + steps, stepMillis: STEP_MILLIS }] as const;

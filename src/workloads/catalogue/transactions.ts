@@ -4,13 +4,13 @@ import {
   transactionGuarantee,
 } from '../../checkers/isolation/transaction-guarantee.ts';
 import type { TransactionKind } from '../../checkers/isolation/transactions.ts';
-import { checkOptionNames } from '../../support/unknown-name-error.ts';
 import { mix } from '../combinators.ts';
 import { nullIfEmpty } from '../copies.ts';
 import { type PaddingOptions, paddingOf, type StoredValue } from '../padding.ts';
 import type { Random } from '../random.ts';
 import { type KeyOptions, RotatingKeys } from '../rotating-keys.ts';
 import type { Workload } from '../workload.ts';
+import { checkWorkloadOptions } from './options.ts';
 
 /** By default there are 3 keys, which are replaced after 60 writes in all. */
 export interface TransactionOptions extends KeyOptions, TransactionCheckOptions {
@@ -79,7 +79,7 @@ export type ListAppendCalls<Element = number> = TransactionCalls<
 export function listAppend<Padded extends boolean | number = false>(
   options: TransactionOptions & PaddingOptions<Padded> = {},
 ): Workload<ListAppendCalls<StoredValue<NoInfer<Padded>>>> {
-  checkOptionNames('listAppend()', options, [...TRANSACTION_OPTIONS, 'padding']);
+  checkWorkloadOptions('listAppend()', options, [...TRANSACTION_OPTIONS, 'padding']);
   return transactional('list-append', TXN, options, (_random, key, value) => ['append', key, value]);
 }
 
@@ -100,7 +100,7 @@ export function listAppend<Padded extends boolean | number = false>(
 export function rwRegister<Padded extends boolean | number = false>(
   options: TransactionOptions & PaddingOptions<Padded> = {},
 ): Workload<TransactionCalls<WriteStep<StoredValue<NoInfer<Padded>>>, StoredValue<NoInfer<Padded>>>> {
-  checkOptionNames('rwRegister()', options, [...TRANSACTION_OPTIONS, 'padding']);
+  checkWorkloadOptions('rwRegister()', options, [...TRANSACTION_OPTIONS, 'padding']);
   return transactional('rw-register', { ...TXN, ...SINGLE }, options, (_random, key, value) => ['w', key, value]);
 }
 
@@ -126,7 +126,7 @@ export function keyValue<Padded extends boolean | number = false>(
     StoredValue<NoInfer<Padded>>
   >
 > {
-  checkOptionNames('keyValue()', options, [...TRANSACTION_OPTIONS, 'padding']);
+  checkWorkloadOptions('keyValue()', options, [...TRANSACTION_OPTIONS, 'padding']);
   return transactional(
     'key-value',
     { ...TXN, ...SINGLE, inc: { access: 'write' }, delete: { access: 'write' } },
@@ -152,8 +152,6 @@ function transactional<Calls>(
   }: TransactionOptions & PaddingOptions,
   write: (random: Random, key: number, value: number) => Step,
 ): Workload<Calls> {
-  if (!(skewPercent >= 0 && skewPercent <= 100))
-    throw new RangeError(`${name}: skewPercent must be from 0 to 100, not ${skewPercent}`);
   if (skewPercent > 0 && Math.min(keyCount, maxTxnLength) < 2)
     throw new RangeError(`${name}: skewPercent requires a keyCount and a maxTxnLength of at least 2.`);
   return {

@@ -3,6 +3,7 @@ import type { History, Invocation } from '../../../history/history.ts';
 import { HistoryError, show } from '../../../history/history-error.ts';
 import type { Operation } from '../../../history/operation.generated.ts';
 import { isPair } from '../../../history/text/values.ts';
+import { checkOptions, is, type Schema } from '../../../support/options.ts';
 import { fieldsOf, invalidValue, microsOf } from './values.ts';
 
 /** A key and its value, as an operation reads or writes them. */
@@ -35,6 +36,12 @@ export interface KeyOperations {
   /** Operations that the check should skip. An operation that is not listed anywhere causes an error. */
   readonly ignore?: readonly string[];
 }
+
+export const KEY_OPERATIONS: Schema<KeyOperations> = {
+  reads: is.required(is.recordOf(is.function)),
+  writes: is.required(is.recordOf(is.function)),
+  ignore: is.strings,
+};
 
 /**
  * Accessors for common shapes of values. Except for `whole` and `fields`, the key is the operation's `key` field or the first item of
@@ -173,6 +180,7 @@ export function readAccesses(
   history: History,
   operations: KeyOperations,
 ): { readonly reads: readonly Access[]; readonly writes: readonly Access[] } {
+  checkOptions('"operations"', operations, KEY_OPERATIONS);
   const readers = new Map(Object.entries(operations.reads));
   const writers = new Map(Object.entries(operations.writes));
   const [reads, writes]: [Access[], Access[]] = [[], []];

@@ -5,6 +5,7 @@ import { splitPair } from '../../../history/operation.ts';
 import type { Operation } from '../../../history/operation.generated.ts';
 import type { IncrementalCheck, OnlineCheck } from '../../core/online/incremental-check.ts';
 import { findInvalidValue, hasUncheckedResult, requireUniformKeys } from '../../core/operations/signatures.ts';
+import { noOutcomes } from '../../core/untested.ts';
 import type { Exercised, Verdict, Violated } from '../../core/verdict.ts';
 import { budgetsOf } from '../budgets.ts';
 import { showsEffect, verdictOn } from '../check-linearizability.ts';
@@ -53,6 +54,7 @@ class LinearizabilityCheck implements IncrementalCheck {
   readonly #otherErrors = new Set<string>();
   readonly #uncheckedResults = new Set<string>();
   readonly #requireUniformKeys = requireUniformKeys();
+  readonly #kinds = noOutcomes();
   #canBreak = false;
   #hasEffect = false;
   #hasWrite = false;
@@ -133,7 +135,7 @@ class LinearizabilityCheck implements IncrementalCheck {
 
   /** The verdict when there is no violation. It omits the linearization, which would be as long as the history. */
   #verdictWithout(undecided: readonly string[]): Verdict {
-    const evidence = { canBreak: this.#canBreak, hasEffect: this.#hasEffect };
+    const evidence = { canBreak: this.#canBreak, hasEffect: this.#hasEffect, kinds: [this.#kinds] };
     const names = {
       leftOut: [...this.#leftOut],
       rejected: [...this.#rejected.keys()],
@@ -205,6 +207,7 @@ class LinearizabilityCheck implements IncrementalCheck {
   /** Sets the status and the result of a call from its outcome. */
   #resolve(call: TrackedCall): void {
     const { outcome } = call.invocation;
+    if (outcome !== 'info') this.#kinds[outcome].add(this.#rules.spec.repeating?.[call.f] ?? call.f);
     if (outcome === 'fail') return this.#fail(call);
     if (outcome === 'ok') this.#succeed(call);
     else {

@@ -24,24 +24,23 @@ interface Transfer {
   readonly operation: Invocation;
 }
 
-export const CONSTANT_TOTAL: Guarantee = {
-  name: 'constant-total',
-  promise: 'Transfers move money and never create or lose it: every read of all balances has the same total.',
-  evidence: 'black-box',
-  anomalies: {
-    'wrong-total': 'Two reads of all balances have different totals: money was created or lost.',
-    'other-accounts': 'Two reads of all balances have different accounts.',
-  },
-  check(history) {
-    // Filter first, since `checkBank` would mistake register reads for balance reads.
-    const bank = new History(history.operations.filter(({ f }) => f === 'transfer' || f === 'balances'));
-    const verdict = checkBank(bank, { level: 'serializable', negativeBalances: true });
-    if ('reason' in verdict) return verdict;
-    // Drop the note about the assumed total. This guarantee only requires all reads to have the same total.
-    const { assumed: _, ...rest } = verdict;
-    return rest;
-  },
-};
+export function constantTotal(total: number): Guarantee {
+  return {
+    name: 'constant-total',
+    promise: 'Transfers move money and never create or lose it: every read of all balances has the opening total.',
+    evidence: 'black-box',
+    parameters: { total },
+    anomalies: {
+      'wrong-total': 'A read of all balances has another total than the bank began with: money was created or lost.',
+      'other-accounts': 'Two reads of all balances have different accounts.',
+    },
+    check(history) {
+      // Filter first, since `checkBank` would mistake register reads for balance reads.
+      const bank = new History(history.operations.filter(({ f }) => f === 'transfer' || f === 'balances'));
+      return checkBank(bank, { level: 'serializable', negativeBalances: true, total });
+    },
+  };
+}
 
 /**
  * Guarantees that balances match the committed transfers exactly. The generic `checkBank` looks at each account

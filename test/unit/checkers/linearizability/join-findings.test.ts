@@ -15,6 +15,7 @@ const part = (...rows: readonly number[]): HistoryPart => ({
 
 const findings = (changed: Partial<LinearizabilityResult>): LinearizabilityResult => ({
   exercised: {},
+  kinds: [],
   hasEffect: true,
   canBreak: false,
   leftOut: [],

@@ -134,6 +134,7 @@ test('one document, without the per-system scores that follow from the settings'
         {
           "expected": null,
           "name": "spanner",
+          "notTested": [],
           "verdict": "violated",
         },
       ],

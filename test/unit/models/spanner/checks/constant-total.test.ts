@@ -1,8 +1,9 @@
 import { expect, test } from 'vitest';
-import { CONSTANT_TOTAL } from '../../../../../src/models/spanner/checks/bank.ts';
+import { constantTotal } from '../../../../../src/models/spanner/checks/bank.ts';
 import { messageOf, summaryOf } from '../../../../helpers/anomalies.ts';
 import { Recording } from '../../../../helpers/recording.ts';
 
+const CONSTANT_TOTAL = constantTotal(200);
 const ASKED = { a: null, b: null };
 const TRANSFER = { from: 'a', to: 'b', amount: 10 };
 
@@ -36,8 +37,8 @@ test('an account that is missing is seen, even where the total is right', () => 
   expect(messageOf(verdict)).toMatch(/account b vanished with 100 .* at most 10$/);
 });
 
-test('vacuous without a transfer or a second read, unless money is missing anyway', () => {
-  expect(summaryOf(CONSTANT_TOTAL.check(bank().perform(0, 'transfer', TRANSFER).history()))).toBe('vacuous');
+test('vacuous without a transfer, unless money is missing anyway', () => {
+  expect(summaryOf(CONSTANT_TOTAL.check(bank().history()))).toBe('vacuous');
   const refused = bank()
     .invoke(0, 'transfer', TRANSFER)
     .complete(0, 'fail')

@@ -1,6 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { defineTest, etcd, node, postgres, workloads } from '../../../../../src/api/index.ts';
 import { checkClaim } from '../../../../../src/checkers/core/claims/check-claim.ts';
+import { judgeScore } from '../../../../../src/checkers/core/claims/judge.ts';
+import { scoreRuns } from '../../../../../src/checkers/core/claims/scorecard.ts';
 import type { System } from '../../../../../src/definition/systems/system.ts';
 import { History } from '../../../../../src/history/history.ts';
 import type { Scenario, Step } from '../../../../../src/nemesis/scenario.generated.ts';
@@ -141,7 +143,9 @@ describe('verdicts', () => {
       index,
       time: Math.round(seconds * 1e9),
     }));
-    const { verdict, guarantees } = checkClaim(new History(operations as History['operations']), system.claim);
+    const claimResult = checkClaim(new History(operations as History['operations']), system.claim);
+    const { verdict } = judgeScore(system.claim, scoreRuns([{ seed: 1, claimResult }]), { isNarrowed: false });
+    const { guarantees } = claimResult;
     return { all: verdict, ...Object.fromEntries(guarantees.map((one) => [one.name, one.verdict.verdict])) };
   }
 
