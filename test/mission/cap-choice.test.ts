@@ -16,8 +16,9 @@ function check(system: System, preset = 'dead-node'): string {
   const score = scoreRuns(results);
   const { guarantees } = score;
   const choice = checkChoice(system.claim, score);
-  const isPartly = choice.lacksSituations && choice.measures.some(({ requests }) => requests > 0);
-  const verdict = isPartly && system.claim.cap === 'CP' ? 'holds in part' : choice.verdict;
+  const isPartly =
+    choice.lacksSituations && guarantees.some((one) => one.name.match(/^m(in|aj)ority/) && one.verdict === 'holds');
+  const verdict = isPartly ? 'holds in part' : choice.verdict;
   return [verdict, ...guarantees.flatMap((one) => (one.verdict === 'violated' ? one.name : []))].join(' ');
 }
 

@@ -143,6 +143,7 @@ function checkWithRejections(
     violations,
     undecided,
     exercised,
+    kinds,
     warning = plain.warning,
   } = checkCalls(
     observed.columns,
@@ -158,6 +159,7 @@ function checkWithRejections(
   return {
     ...plain,
     exercised: { ...plain.exercised, ...objects, searchSteps: steps + searchSteps, rejections: observed.count },
+    kinds,
     rejected: observed.errors,
     otherErrors,
     hints: hintsOnRejections(violations, spec, rejections),

@@ -9,6 +9,7 @@ import { progressOf } from '../../checkers/progress/measure-progress.ts';
 import type { AssumedTimeUnit, TimeUnit } from '../../history/clock.ts';
 import { SAMPLE_RECORDS } from '../../history/input.ts';
 import { OutcomeLog } from '../../history/outcome-log.ts';
+import { flagOf } from '../../history/text/plain-text.ts';
 import type { Terminal } from '../../report/terminal.ts';
 import { requireFields, UsageError } from '../../support/errors.ts';
 import { MICROS_PER_MILLI, NANOS_PER_MILLI } from '../../support/units.ts';
@@ -26,6 +27,9 @@ const UNIT_NAMES: Readonly<Record<TimeUnit, string>> = {
   s: 'seconds',
 };
 
+/** The flags that take a duration. A value without a unit is 0, or a number of versions. */
+const DURATIONS = ['maxStaleness', 'maxRecovery', 'settle', 'clockError', 'tolerance', 'ttl'] as const;
+
 /** Translates the flags into the check of one file. */
 export async function prepareJob(
   file: string,
@@ -38,14 +42,15 @@ export async function prepareJob(
   const flags = { ...options, ...inferred?.options };
   const assumed = new Set(inferred === undefined ? [] : [inferred.assumption]);
   if (options.trustHints === true) assumed.add("the spec's hints are true");
-  const dependsOnUnit =
-    /\D/.test(options.maxStaleness ?? '') ||
-    (options.maxRecovery ?? options.settle ?? options.clockError ?? options.tolerance ?? options.ttl) !== undefined;
+  const duration = DURATIONS.find((flag) => /\D/.test(options[flag] ?? ''));
+  const dependsOnUnit = duration !== undefined;
   if (input !== undefined && dependsOnUnit && options.timeUnit === undefined) input.minHeadLines = SAMPLE_RECORDS;
   const onAssumedTimeUnit = ({ unit, isConventional }: AssumedTimeUnit): void => {
-    // Don't fall back to nanoseconds with --ttl. If that guess were wrong, no lease would ever appear to expire.
-    if (unit === 'ns' && !isConventional && (options.ttl ?? '0') !== '0')
-      throw new UsageError(`${file}: cannot infer the time unit, which --ttl depends on; set --time-unit.`);
+    // Nanoseconds are only the last resort. If that guess were wrong, no duration would ever appear to be exceeded.
+    if (unit === 'ns' && !isConventional && duration !== undefined)
+      throw new UsageError(
+        `${file}: cannot infer the time unit, which ${flagOf(duration)} depends on; set --time-unit.`,
+      );
     if (dependsOnUnit || !isConventional) assumed.add(`times are in ${UNIT_NAMES[unit]}; if not, set --time-unit`);
   };
   const fields = new Set<string>();

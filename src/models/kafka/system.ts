@@ -51,6 +51,7 @@ export const KAFKA: DefinedSystem<Partial<Config>> = defineSystem({
   title: 'a replicated log with transactions and consumer groups',
   original: ORIGINAL,
   claim: CLAIM,
+  mechanisms: { acks: 'all' },
   variants: VARIANTS,
   shares: LARGE_MODEL_SHARES,
   tourVariants: ['no-sequence-numbers'],

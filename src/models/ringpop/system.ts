@@ -48,6 +48,7 @@ export const RINGPOP: DefinedSystem<Partial<Config>> = defineSystem({
   title: 'dispatch on gossip membership; one trip per driver at a time',
   original: ORIGINAL,
   claim: CLAIM,
+  mechanisms: { isStandbySynchronous: true },
   variants: VARIANTS,
   shares: LARGE_MODEL_SHARES,
   tourVariants: ['hash-per-process'],

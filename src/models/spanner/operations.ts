@@ -48,3 +48,5 @@ export const VOCABULARY: Vocabulary = {
     },
   },
 };
+
+export const ACCOUNTS: readonly string[] = ['a-account', 'd-account', 'x-account', 'y-account'];

@@ -18,6 +18,7 @@ import {
 } from 'capcheck/unstable/simulation';
 import { CLAIM } from './claim.ts';
 import { OPERATION_TIMEOUT_MICROS, SpannerClient } from './clients/client.ts';
+import { ACCOUNTS } from './operations.ts';
 import { ORIGINAL } from './original.ts';
 import type { SpannerMessage } from './servers/messages.ts';
 import { Spanserver, type TimeConfig } from './servers/spanserver.ts';
@@ -25,7 +26,7 @@ import { contains, type Handover, type KeyRange } from './servers/tablet.ts';
 
 import { LEAP_SECOND_2012 } from './incidents.ts';
 import { VARIANTS } from './variants.ts';
-import { ACCOUNTS, MOVING_REPLICAS, WORKLOAD } from './workload.ts';
+import { MOVING_REPLICAS, WORKLOAD } from './workload.ts';
 
 const PHASES: Phases = phasesOf({
   loadAfterHealMicros: 1_500_000,

@@ -11,7 +11,7 @@ import {
   zipf,
 } from 'capcheck/unstable/simulation';
 import { CLAIM } from './claim.ts';
-import { VOCABULARY } from './operations.ts';
+import { ACCOUNTS, VOCABULARY } from './operations.ts';
 
 /** A micro-operation of a transaction, as in the history: read, append or write. */
 export type MicroOperation = readonly ['r' | 'append' | 'w', string, unknown];
@@ -19,7 +19,6 @@ export type MicroOperation = readonly ['r' | 'append' | 'w', string, unknown];
 /** The keys are spread over the two initial tablets, whose boundary is `m`. */
 const REGISTERS = ['a-register', 'c-register', 'w-register', 'y-register'];
 const LISTS = ['b-list', 'd-list', 'v-list', 'z-list'];
-export const ACCOUNTS: readonly string[] = ['a-account', 'd-account', 'x-account', 'y-account'];
 /** The points at which tablets are split. Most are actual keys, which tests the handling of range boundaries. */
 const SPLIT_KEYS = ['b-list', 'd-account', 'w-register', 'y'] as const;
 /** A split point beyond all keys, so that the final split, move and merge do not delay other operations. */

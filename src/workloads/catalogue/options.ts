@@ -29,7 +29,7 @@ const RULES: Readonly<Record<string, Rule>> = {
   negativeBalances: is.boolean,
   onDecided: is.function,
   onlyFinalReads: is.boolean,
-  padding: is.either(is.boolean, is.positiveInteger),
+  padding: is.anything,
   partitions: is.positiveInteger,
   permits: is.positiveInteger,
   provider: is.boolean,

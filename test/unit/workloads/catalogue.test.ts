@@ -128,7 +128,7 @@ test.each<[(options: object) => Workload, string, string]>([
 
 test('every workload rejects an unknown option', async () => {
   const folder = new URL('../../../src/workloads/catalogue/', import.meta.url);
-  const files = readdirSync(folder).filter((name) => name !== 'catalogue.ts');
+  const files = readdirSync(folder).filter((name) => !['catalogue.ts', 'options.ts'].includes(name));
   const modules = await Promise.all(
     files.map((name) => import(fileURLToPath(new URL(name, folder))) as Promise<object>),
   );

@@ -207,8 +207,11 @@ class LinearizabilityCheck implements IncrementalCheck {
   /** Sets the status and the result of a call from its outcome. */
   #resolve(call: TrackedCall): void {
     const { outcome } = call.invocation;
-    if (outcome !== 'info') this.#kinds[outcome].add(this.#rules.spec.repeating?.[call.f] ?? call.f);
-    if (outcome === 'fail') return this.#fail(call);
+    if (outcome === 'fail') this.#fail(call);
+    // A failure whose error is checked has become a known call of another name.
+    if (outcome !== 'info')
+      this.#kinds[call.status === 'failed' ? 'fail' : 'ok'].add(this.#rules.spec.repeating?.[call.f] ?? call.f);
+    if (outcome === 'fail') return;
     if (outcome === 'ok') this.#succeed(call);
     else {
       call.status = 'crashed';

@@ -79,7 +79,9 @@ describe('reads', () => {
     });
     expect(() => reading({ id: 'kye' })).toThrow(/reads\.id is "kye", which is not a field of/);
     expect(() => reading({ items: () => 3 })).toThrow(/3 in "listCharges" is not an array/);
-    expect(() => reading({ complete: 'all' })).toThrow('unknown reads.complete "all". Available: final, last, every');
+    expect(() => reading({ complete: 'all' })).toThrow(
+      'unknown reads.complete of exactlyOnce() "all". Available: final, last, every',
+    );
     expect(() => reading({ content: undefined })).toThrow(/`content` for the requests and for their effects/);
     expect(() => exactlyOnce({ requests: { f: 'charge' } })).toThrow(/needs `reads` or `deliveries`/);
   });

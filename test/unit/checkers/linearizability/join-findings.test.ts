@@ -58,6 +58,7 @@ test('counts are summed, reasons and orders follow one another, and a hint is gi
   );
   expect(joined).toEqual({
     exercised: { ok: 5, reads: 1, undecidedKeys: 1 },
+    kinds: [],
     hasEffect: true,
     canBreak: true,
     leftOut: ['drain'],

@@ -67,8 +67,8 @@ test('what cannot be checked is an error', () => {
   const bound = { versions: 0 };
   expect(() => checkStaleness(history, { bound })).toThrow(/unknown operation "store"/);
   expect(() => checkStaleness(history, { bound, operations, versioned: true })).toThrow(/expected a version/);
-  expect(() => checkStaleness(history, { bound: { versions: 0.5 } })).toThrow(RangeError);
-  expect(() => checkStaleness(history, { bound: { micros: NaN } })).toThrow(RangeError);
+  expect(() => checkStaleness(history, { bound: { versions: 0.5 } })).toThrow(TypeError);
+  expect(() => checkStaleness(history, { bound: { micros: NaN } })).toThrow(TypeError);
   const untimed = historyFrom([{ process: 0, type: 'invoke', f: 'read', value: null }]);
   expect(() => checkStaleness(untimed, { bound: { micros: 1 } })).toThrow(/the history has no times/);
 });

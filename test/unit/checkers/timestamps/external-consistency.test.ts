@@ -9,7 +9,7 @@ function commit(client: number, from: number, to: number, commitTimestamp: numbe
 }
 
 function snapshot(client: number, from: number, to: number, readTimestamp: number, ...value: readonly Access[]): Step {
-  return { client, from, to, f: 'snapshot', value, extra: { readTimestamp } };
+  return { client, from, to, f: 'snapshot', value, extra: { readTimestamp, strong: false } };
 }
 
 function strongRead(

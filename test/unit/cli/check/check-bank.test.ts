@@ -56,12 +56,12 @@ test('a stated total needs only one read, and must be the sum of the opening bal
   expect(() => bank({ initial: 100 })).toThrow('--total');
 });
 
-test('an assumed total appears on the console, in JSON and on the page', async () => {
+test('a total that no opening read shows is not assumed, on the console, in JSON or on the page', async () => {
   const run = (...flags: string[]) => checkContent('h.jsonl', EARLY_LOSS, '--workload', 'bank', ...flags);
-  const { out, err } = await run('--out', temporaryFolder());
-  expect(out).toMatch(/assumed: the total is 95.*--total/);
-  expect(readFileSync(/report: (.*)/.exec(err)![1]!, 'utf8')).toContain('Assumed: the total is 95');
-  expect((await run('--json')).out).toMatch(/"assumed":\s*\[\s*"the total is 95/);
+  const { out, err, code } = await run('--out', temporaryFolder());
+  expect([code, out]).toEqual([2, expect.stringContaining('add --total 95')]);
+  expect(readFileSync(/report: (.*)/.exec(err)![1]!, 'utf8')).toContain('add --total 95');
+  expect(JSON.parse((await run('--json')).out)).toMatchObject({ verdict: 'vacuous' });
   expect((await run('--total', '100')).code).toBe(1);
 });
 
@@ -82,7 +82,7 @@ test.each([
   ['holds money in every read', 'read → [90,5,5]'],
 ])('an unlisted account that %s is a violation', (_, read) => {
   const records = calls(MOVE, read, read);
-  expect(check(records, { accounts: [0, '1', 2, 3] }).verdict).toBe('holds');
+  expect(check(records, { total: 100, accounts: [0, '1', 2, 3] }).verdict).toBe('holds');
   expect(check(records, { accounts: [0, 1] })).toMatchObject({
     anomalies: [3, 5].map((index) => ({ kind: 'other-accounts', operations: [index] })),
   });
