@@ -13,6 +13,8 @@ export interface AssumedTimeUnit {
   readonly unit: TimeUnit;
   /** Whether the times look like Jepsen's, which count nanoseconds from the start of the run. */
   readonly isConventional: boolean;
+  /** False if no unit fits: the times are no dates, and too close together for nanoseconds. */
+  readonly isPlausible: boolean;
 }
 
 /** The range of plausible recording dates, 2012 to 2040, in seconds since 1970. */
@@ -59,7 +61,8 @@ export function inferTimeUnit(times: readonly unknown[]): AssumedTimeUnit | unde
   };
   const elapsed = !hasFractions ? 'ns' : gap > MAX_FRACTIONAL_GAP && gap < Infinity ? 'ms' : 's';
   const unit = TIME_UNITS.find(isDateIn) ?? elapsed;
-  return { unit, isConventional: unit === 'ns' && isNearStart(first) && gap >= MIN_GAP_NANOS };
+  const isPlausible = unit !== 'ns' || gap >= MIN_GAP_NANOS;
+  return { unit, isPlausible, isConventional: unit === 'ns' && isNearStart(first) && isPlausible };
 }
 
 /**

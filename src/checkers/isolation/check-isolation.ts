@@ -43,6 +43,8 @@ export interface IsolationOptions {
   readonly initial?: InitialValues;
   /** Also checks the other levels, and reports the strongest that hold and the weakest that fail. Default: false. */
   readonly allLevels?: boolean;
+  /** Declares that even reads that are marked `final?` may be as stale as the level allows. Default: false. */
+  readonly allowStaleFinalReads?: boolean;
   /** Called as soon as the level is decided, if an explanation or the search for other levels is still to come. */
   readonly onDecided?: (verdict: 'holds' | 'violated', exercised: Exercised) => void;
 }
@@ -55,6 +57,7 @@ const ISOLATION_OPTIONS: Schema<IsolationOptions> = {
   memoryBytes: is.nonNegative,
   initial: is.either(is.object, is.function),
   allLevels: is.boolean,
+  allowStaleFinalReads: is.boolean,
   onDecided: is.function,
 };
 
@@ -192,8 +195,8 @@ export function checkTransactions(transactions: Transactions, options: Isolation
       ...(hint === undefined ? {} : { hints: [hint] }),
     };
   }
-  const withLosses = withFinalReads({ verdict, ...common }, transactions);
-  if (withLosses.verdict === 'violated') return withLosses;
+  const ofFinalReads = options.allowStaleFinalReads ? undefined : withFinalReads({ verdict, ...common }, transactions);
+  if (ofFinalReads?.verdict === 'violated') return ofFinalReads;
   if (transactions.whyUntested !== undefined)
     return { verdict: 'vacuous', exercised, reason: transactions.whyUntested };
   const order = placement.serialOrder(level);

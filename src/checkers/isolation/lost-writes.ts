@@ -181,6 +181,8 @@ export function describeMissingAtEnd(transactions: Transactions): Sentence | und
   return sentence`Transaction ${describeWrite(transactions, write)} was acknowledged, but is missing from the last read of that key: ${ownerOf(transactions, read)} began later and ${describeStep(transactions, read, last)}. The write is lost, unless that read was stale.`;
 }
 
+const HINT_ON_STALE = 'if the store need never catch up, remove the marks, or set `allowStaleFinalReads`';
+
 /** A level may allow stale reads, but a read that is marked `final?` must reflect every acknowledged write. */
 export function withFinalReads(verdict: Holds, transactions: Transactions): Holds | Violated {
   if (transactions.finalInvocations.size === 0 || !transactions.hasRealTime) return verdict;
@@ -206,7 +208,7 @@ export function withFinalReads(verdict: Holds, transactions: Transactions): Hold
   const [first, ...others] = findings.all();
   if (first === undefined) return verdict;
   const { certificate: _, warnings: __, ...common } = verdict;
-  return { ...common, verdict: 'violated', anomalies: [first, ...others] };
+  return { ...common, verdict: 'violated', anomalies: [first, ...others], hints: [HINT_ON_STALE] };
 }
 
 /**

@@ -20,7 +20,7 @@ import type { TransactionKind } from './transactions.ts';
 /** How transactions are checked. */
 export interface TransactionCheckOptions extends Pick<
   IsolationOptions,
-  'stepBudget' | 'memoryBytes' | 'allLevels' | 'onDecided'
+  'stepBudget' | 'memoryBytes' | 'allLevels' | 'allowStaleFinalReads' | 'onDecided'
 > {
   /** An isolation level, or `external-consistency`, which needs timestamps. Default: `strict-serializable`. */
   readonly isolation?: IsolationLevel;
@@ -40,6 +40,7 @@ export const TRANSACTION_CHECK_OPTIONS = [
   'memoryBytes',
   'initial',
   'allLevels',
+  'allowStaleFinalReads',
   'onDecided',
 ] as const;
 
@@ -61,7 +62,7 @@ export function transactionGuarantee(kind: TransactionKind, options: Transaction
   if (given.includes('timestamps')) {
     const conflict = findConflictWithTimestamps(kind, { ...options, assume });
     if (conflict !== undefined) throw new IsolationError(conflict);
-    return isolationByTimestamps(level, kind, values);
+    return isolationByTimestamps(level, kind, values, options);
   }
   if (level === EXTERNAL_CONSISTENCY.name)
     throw new IsolationError(`${level} can only be checked with timestamps; add --assume timestamps.`);
@@ -108,10 +109,16 @@ function needingReads(verdict: Verdict): Verdict {
  *
  * @throws IsolationError for a level that timestamps cannot decide
  */
-function isolationByTimestamps(given: string, kind: TransactionKind, initial: InitialValues | undefined): Guarantee {
+function isolationByTimestamps(
+  given: string,
+  kind: TransactionKind,
+  initial: InitialValues | undefined,
+  { allowStaleFinalReads }: TransactionCheckOptions,
+): Guarantee {
   const isExternal = given === EXTERNAL_CONSISTENCY.name;
   const level = isExternal ? externalLevel() : parseTimestampLevel(given);
   const { name } = level;
+  const checksFinalReads = level.order !== 'realtime' && allowStaleFinalReads !== true;
   // The verdict on an isolation level already states that it assumes the timestamps.
   const assume = (verdict: Verdict, { assumed }: TimestampedInput): Verdict =>
     withAssumptions(needingReads(verdict), isExternal ? ['timestamps', ...assumed] : assumed);
@@ -119,8 +126,7 @@ function isolationByTimestamps(given: string, kind: TransactionKind, initial: In
     const input = new TimestampedInput(kind);
     for (const operation of history.operations) input.push(operation);
     const verdict = assume(checkLevel(history, level, initial), input);
-    if (verdict.verdict !== 'holds' || level.order === 'realtime' || !history.invocations.some(isMarkedFinal))
-      return verdict;
+    if (verdict.verdict !== 'holds' || !checksFinalReads || !history.invocations.some(isMarkedFinal)) return verdict;
     return withFinalReads(verdict, readTransactions(history, kind, initial));
   };
   return {
@@ -151,7 +157,7 @@ function isolationByTimestamps(given: string, kind: TransactionKind, initial: In
         input.push(operation);
         builder.push(operation);
       });
-      const verdict = hasFinalReads && level.order !== 'realtime' ? undefined : quickVerdict(builder.finish(), level);
+      const verdict = hasFinalReads && checksFinalReads ? undefined : quickVerdict(builder.finish(), level);
       return verdict === undefined ? check(await file.history()) : assume(verdict, input);
     },
   };

@@ -101,8 +101,9 @@ function search(requests: readonly LeaseRequest[], options: Options): Anomaly | 
     const known = obstacles.get(request);
     if (known === undefined || isCloser(obstacle, known)) obstacles.set(request, obstacle);
   });
+  const { ttlMillis: _, reentry: __, mayRenewFreeLock: ___, ...budgets } = options;
   const verdict = checkLinearizability(callsOf(requests), {
-    ...options,
+    ...budgets,
     spec,
     trustHints: true,
     explain: false,

@@ -19,6 +19,7 @@ import { joinFindings } from './parts.ts';
 import {
   describeRejection,
   observeRejections,
+  rejectedName,
   type RejectionOptions,
   rejectionsOf,
   warnOfUnmatched,
@@ -323,7 +324,10 @@ function kindsIn(columns: Columns, spec: Spec, only: readonly string[] | undefin
     if (processAt(columns, position) >= 0) types[fIdAt(columns, position)]! |= 1 << typeAt(columns, position);
   const namesWith = (type: number): Set<string> =>
     new Set(columns.fNames.filter((f, id) => types[id]! & (1 << type) && (only ?? spec.operations).includes(f)));
-  return { ok: namesWith(OK), fail: namesWith(FAIL) };
+  const ok = namesWith(OK);
+  // A failure whose error is checked tests its operation too.
+  for (const f of spec.operations) if (ok.has(rejectedName(f))) ok.add(f);
+  return { ok, fail: namesWith(FAIL) };
 }
 
 /** Whether a completed call proves that an update took effect. */

@@ -45,9 +45,10 @@ export async function prepareJob(
   const duration = DURATIONS.find((flag) => /\D/.test(options[flag] ?? ''));
   const dependsOnUnit = duration !== undefined;
   if (input !== undefined && dependsOnUnit && options.timeUnit === undefined) input.minHeadLines = SAMPLE_RECORDS;
-  const onAssumedTimeUnit = ({ unit, isConventional }: AssumedTimeUnit): void => {
+  const onAssumedTimeUnit = ({ unit, isConventional, isPlausible }: AssumedTimeUnit): void => {
     // Nanoseconds are only the last resort. If that guess were wrong, no duration would ever appear to be exceeded.
-    if (unit === 'ns' && !isConventional && duration !== undefined)
+    const isDoubtful = duration === 'ttl' ? unit === 'ns' && !isConventional : !isPlausible;
+    if (isDoubtful && duration !== undefined)
       throw new UsageError(
         `${file}: cannot infer the time unit, which ${flagOf(duration)} depends on; set --time-unit.`,
       );

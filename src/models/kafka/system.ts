@@ -46,7 +46,7 @@ const SETTING_RANGES: SettingRanges = {
 const ROUND_TRIP_MICROS = 120_000;
 
 /** Kafka: the replicated log (Kreps et al., "Kafka", NetDB 2011; KRaft as of KIP-500). */
-export const KAFKA: DefinedSystem<Partial<Config>> = defineSystem({
+export const KAFKA: DefinedSystem<Partial<Config>> = defineSystem<Partial<Config>>({
   name: 'kafka',
   title: 'a replicated log with transactions and consumer groups',
   original: ORIGINAL,

@@ -43,7 +43,7 @@ const ROUND_TRIP_MICROS = 80_000;
  * Uber's dispatch on ringpop: a gossip-based ring finds nearby drivers, and a store with conditional writes assigns
  * them.
  */
-export const RINGPOP: DefinedSystem<Partial<Config>> = defineSystem({
+export const RINGPOP: DefinedSystem<Partial<Config>> = defineSystem<Partial<Config>>({
   name: 'ringpop',
   title: 'dispatch on gossip membership; one trip per driver at a time',
   original: ORIGINAL,

@@ -9,6 +9,7 @@ const RULES: Readonly<Record<string, Rule>> = {
   ...LINEARIZABILITY_OPTIONS,
   accounts: is.either(is.positiveInteger, is.listOf(is.anything)),
   allLevels: is.boolean,
+  allowStaleFinalReads: is.boolean,
   assume: is.listOf(is.anything),
   atLeastOnce: is.boolean,
   broadcast: is.boolean,

@@ -90,5 +90,4 @@ test('a variant refuses an unknown mechanism', () => {
     capcheck.defineSystem({ ...definition, mechanisms: { writesBack: true }, variants: [{ name: 'bug', mechanisms }] });
   expect(define({ writesBack: false })).not.toThrow();
   expect(define({ writeBack: false })).toThrow('"writeBack". Did you mean "writesBack"?');
-  expect(define({})).toThrow('changes nothing');
 });

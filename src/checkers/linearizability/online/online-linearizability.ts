@@ -208,9 +208,9 @@ class LinearizabilityCheck implements IncrementalCheck {
   #resolve(call: TrackedCall): void {
     const { outcome } = call.invocation;
     if (outcome === 'fail') this.#fail(call);
-    // A failure whose error is checked has become a known call of another name.
+    const { f } = call.invocation.invoke;
     if (outcome !== 'info')
-      this.#kinds[call.status === 'failed' ? 'fail' : 'ok'].add(this.#rules.spec.repeating?.[call.f] ?? call.f);
+      this.#kinds[call.status === 'failed' ? 'fail' : 'ok'].add(this.#rules.spec.repeating?.[f] ?? f);
     if (outcome === 'fail') return;
     if (outcome === 'ok') this.#succeed(call);
     else {

@@ -214,7 +214,13 @@ type Step = readonly [f: string, key: number, value: unknown];
 function transactions(name: string, options: MaelstromOptions): ProgramWorkloadDefinition {
   const { consistencyModels = ['strict-serializable'], maxTxnLength = 4 } = options;
   const workloads = consistencyModels.map((model) =>
-    workloadNamed(name, { isolation: parseLevel(model), maxTxnLength, ...keyOptions(options) }),
+    // Maelstrom's transactions promise only their level, and its seq-kv may stay stale forever.
+    workloadNamed(name, {
+      isolation: parseLevel(model),
+      allowStaleFinalReads: true,
+      maxTxnLength,
+      ...keyOptions(options),
+    }),
   );
   const [workload] = workloads;
   if (workload === undefined) throw new RangeError('--consistency-models needs at least one model');

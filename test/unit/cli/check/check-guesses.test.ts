@@ -1,6 +1,7 @@
 // What a history leaves untested, or what only a guess would excuse, does not pass.
-import { describe } from 'vitest';
-import type { OperationRecord } from '../../../../src/history/read.ts';
+import { describe, expect, test } from 'vitest';
+import { historyFrom, type OperationRecord } from '../../../../src/history/read.ts';
+import { listAppend } from '../../../../src/workloads/catalogue/transactions.ts';
 import { calls } from '../../../helpers/calls.ts';
 import { HOLDS, REFUSED, testCases, VACUOUS, VIOLATED } from '../../../helpers/check-cases.ts';
 
@@ -66,6 +67,13 @@ describe('final reads of transactions', () => {
       'lost',
     ],
   ]);
+});
+
+test('a store that need never catch up can say so', () => {
+  const history = historyFrom(calls("txn [['append','x',1]]", "1: txn final [['r','x',null]] → [['r','x',[]]]"));
+  const verdictWith = (allowStaleFinalReads: boolean) =>
+    listAppend({ isolation: 'serializable', allowStaleFinalReads }).guarantees[0]!.check(history).verdict;
+  expect([verdictWith(false), verdictWith(true)]).toEqual(['violated', 'holds']);
 });
 
 describe('the total of a bank', () => {

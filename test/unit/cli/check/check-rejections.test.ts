@@ -42,9 +42,9 @@ describe('lin-kv', () => {
   test.each([
     ['--workload lin-kv --checker porcupine', 1],
     ['--workload lin-kv --initial 0', 1],
-    ['--workload lin-kv --ignore-errors', 0],
+    ['--workload lin-kv --ignore-errors', 2],
     ['--workload lin-kv --only read --only write', 0],
-    ['--spec cas-register --independent', 0],
+    ['--spec cas-register --independent', 2],
     ['--spec cas-register --independent --rejection key-does-not-exist=absent', 1],
   ])('%s', async (flags, code) => {
     expect((await check(MAELSTROM, flags)).code).toBe(code);
@@ -61,7 +61,7 @@ describe('lin-kv', () => {
     ['an absent key', [notFound, cas(4, 20), cas(4, 22), cas(null, 22), write(4), read(4)], '', 0],
     ['a read that finds no key after a write', [write(4), notFound], '', 1],
     ['an unknown outcome', [write(4), cas(4, 22, 'info'), read(4)], '', 0],
-    ['another error', [write(4), cas(4, ['temporarily-unavailable', 'key-does-not-exist']), read(4)], '', 0],
+    ['another error', [write(4), cas(4, ['temporarily-unavailable', 'key-does-not-exist']), read(4)], '', 2],
     ['a default value', [read(0), cas(0, 20), cas(0, 22), write(4), read(4)], ' --initial 0', 0],
   ])('%s', async (_, calls, flags, code) => {
     expect((await check(calls.flat(), `--workload lin-kv${flags}`)).code).toBe(code);
@@ -96,8 +96,8 @@ describe('--rejection', () => {
 
   test('warns of an error that does not occur', async () => {
     const { code, out } = await check([write(4), cas(4, 'leader not found'), read(4)].flat(), flags);
-    expect(code).toBe(0);
-    expect(out).toContain('warning: the error not-found was not checked');
+    expect(code).toBe(2);
+    expect(out).toContain('the error not-found was not checked');
   });
 
   test('makes the error definite in a log without outcomes', async () => {

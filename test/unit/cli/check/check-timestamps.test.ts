@@ -231,11 +231,11 @@ describe('an operation under another name', () => {
   const fresh = [...write, ...stamped("query [['r','a',1]]", { readTimestamp: 25 })];
   const get = [...write, ...stamped("get ['a',null]", { readTimestamp: 25 })];
   testCases([
-    ['is not taken for a stale read', flags(), old('query'), 2, 'only if query may read the past'],
+    ['is not taken for a stale read', flags(), old('query'), VIOLATED, 'if query may read the past'],
     ['holds if it is fresh', flags(), fresh, HOLDS, '1 strong read'],
     ['may be renamed', `${flags()} --rename query=txn`, old('query'), VIOLATED, 'stale-order'],
     ['may be marked as stale', flags(), old('query', { strong: false }), HOLDS, '1 stale read'],
-    ['may be named as stale', flags(), old('stale-query'), HOLDS, '1 stale read'],
+    ['is not exempt by its name', flags(), old('stale-query'), VIOLATED, '1 strong read'],
     ['needs a boolean mark', flags(), old('txn', { strong: 'true' }), REFUSED, 'line 4, field "strong"'],
     ['is refused if its value would go unchecked', flags(), get, REFUSED, '--rename get=read'],
     ['is checked once it is renamed', `${flags()} --rename get=read`, get, VIOLATED, 'missing-commit'],

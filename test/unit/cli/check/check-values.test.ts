@@ -117,7 +117,7 @@ describe('values that a spec rejects are reported with the line of the invocatio
       '--spec',
       'cas-register',
     );
-    expect(code).toBe(0);
+    expect(code).toBe(2);
   });
 });
 

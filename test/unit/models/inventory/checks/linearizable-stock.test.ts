@@ -61,7 +61,8 @@ test('a request with the same id but other units may be the granted one, althoug
     .invoke(1, 'reserve', reserve('r1'))
     .complete(1, 'fail')
     .complete(5, 'ok', level([]));
-  expect(checked(conflicting.perform(2, 'stock', ITEM, level([['r1', 3]])))).toBe('holds');
+  // No reservation is acknowledged, so the history can't hold.
+  expect(checked(conflicting.perform(2, 'stock', ITEM, level([['r1', 3]])))).toBe('vacuous');
   expect(checked(conflicting.perform(2, 'stock', ITEM, level([['r1', 2]])))).toBe('violated non-linearizable');
 });
 

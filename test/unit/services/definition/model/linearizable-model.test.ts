@@ -57,7 +57,11 @@ test.each<[string, string, Steps]>([
     'an unknown outcome explains the refusal',
     [create(1, 'a'), timedOut('remove', 1), refused('remove', 1, 'not found')],
   ],
-  ['holds', 'a refusal has an undeclared reason', [create(1, 'a'), refused('remove', 1, 'overloaded'), list([1, 'a'])]],
+  [
+    'vacuous',
+    'the only refusal has an undeclared reason',
+    [create(1, 'a'), refused('remove', 1, 'overloaded'), list([1, 'a'])],
+  ],
 ])('the model is %s if %s', (verdict, _, steps) => {
   expect(decide(steps)).toBe(verdict);
 });
