@@ -1,12 +1,11 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import type { VerdictKind } from '../../src/checkers/core/verdict.ts';
 import { checkLinearizability } from '../../src/checkers/linearizability/check-linearizability.ts';
 import type { Spec } from '../../src/checkers/linearizability/spec.ts';
 import { type SpecName, specOf } from '../../src/checkers/linearizability/specs/catalog.ts';
-import type { History } from '../../src/history/history.ts';
 import { readHistory } from '../../src/history/read.ts';
 import { findCorpus } from '../helpers/corpora.ts';
+import { expectedVerdict } from '../helpers/linearizability/labelled-histories.ts';
 import { faultOfProof } from '../helpers/linearizability/validate-certificate.ts';
 import { withLargeIntegers } from '../helpers/linearizability/with-large-integers.ts';
 
@@ -23,12 +22,6 @@ const labelled: readonly Labelled[] =
     ? (JSON.parse(readFileSync(`${path}/manifest.json`, 'utf8')) as { histories: Labelled[] }).histories
     : [];
 
-/** Two of the histories have no operation that succeeded. */
-function expected({ invocations }: History, linearizable: boolean): VerdictKind {
-  if (!linearizable) return 'violated';
-  return invocations.some(({ outcome }) => outcome === 'ok') ? 'holds' : 'vacuous';
-}
-
 describe.skipIf(missing !== undefined)(`Knossos's histories ${missing ?? ''}`, () => {
   test('are all there', () => expect(labelled).toHaveLength(64));
 
@@ -37,7 +30,7 @@ describe.skipIf(missing !== undefined)(`Knossos's histories ${missing ?? ''}`, (
     const initial = name === 'multi-register' ? { x: 0, y: 0 } : specOf(name).initial;
     const spec: Spec = { ...specOf(name), initial };
     const verdict = checkLinearizability(history, { spec, trustHints: true });
-    expect(verdict.verdict).toBe(expected(history, linearizable));
+    expect(verdict.verdict).toBe(expectedVerdict(history, linearizable));
     expect(faultOfProof(history, spec, verdict)).toBeUndefined();
   });
 
@@ -45,7 +38,7 @@ describe.skipIf(missing !== undefined)(`Knossos's histories ${missing ?? ''}`, (
     '$file with integers beyond 2^53',
     async ({ file, spec, linearizable }) => {
       const history = withLargeIntegers(await readHistory(`${path}/${file}`));
-      expect(checkLinearizability(history, { spec }).verdict).toBe(expected(history, linearizable));
+      expect(checkLinearizability(history, { spec }).verdict).toBe(expectedVerdict(history, linearizable));
     },
   );
 });

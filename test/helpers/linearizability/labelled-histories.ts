@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import type { VerdictKind } from '../../../src/checkers/core/verdict.ts';
 import { linearizable } from '../../../src/checkers/linearizability/linearizable.ts';
 import type { SpecName } from '../../../src/checkers/linearizability/specs/catalog.ts';
+import type { History } from '../../../src/history/history.ts';
 import { readHistory } from '../../../src/history/read.ts';
 import { findCorpus } from '../corpora.ts';
 import { monitorAll } from '../online.ts';
@@ -28,10 +29,18 @@ export function labelledHistories(): readonly LabelledHistory[] {
 export async function checkLabelledOnline(
   labelled: LabelledHistory,
 ): Promise<{ readonly found: VerdictKind; readonly expected: VerdictKind }> {
-  const { operations, invocations } = await readHistory(labelled.file);
+  const history = await readHistory(labelled.file);
   const spec = labelled.spec === 'string-kv-append' ? 'key-value' : labelled.spec;
   const initial = spec === 'multi-register' ? { x: 0, y: 0 } : labelled.initial;
-  const { verdict } = monitorAll(linearizable({ spec, initial }), operations, { window: 16, checkEvery: 100 });
-  const isExercised = invocations.some(({ outcome }) => outcome === 'ok');
-  return { found: verdict.verdict, expected: !labelled.linearizable ? 'violated' : isExercised ? 'holds' : 'vacuous' };
+  const { verdict } = monitorAll(linearizable({ spec, initial }), history.operations, { window: 16, checkEvery: 100 });
+  return { found: verdict.verdict, expected: expectedVerdict(history, labelled.linearizable) };
+}
+
+/** Other checkers call a history linearizable even if nothing succeeded, or one kind of operation was always refused. */
+export function expectedVerdict({ invocations }: History, isLinearizable: boolean): VerdictKind {
+  if (!isLinearizable) return 'violated';
+  const kindsWith = (wanted: string) =>
+    invocations.flatMap(({ invoke, outcome }) => (outcome === wanted ? invoke.f : []));
+  const succeeded = new Set(kindsWith('ok'));
+  return succeeded.size > 0 && kindsWith('fail').every((f) => succeeded.has(f)) ? 'holds' : 'vacuous';
 }
