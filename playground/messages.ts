@@ -12,7 +12,7 @@ export type Job =
 
 export type HistoryOptions = Pick<
   CheckOptions,
-  'spec' | 'isolation' | 'workload' | 'claim' | 'independent' | 'initial' | 'maxStaleness' | 'ttl'
+  'spec' | 'isolation' | 'workload' | 'claim' | 'independent' | 'initial' | 'maxStaleness' | 'ttl' | 'map' | 'rename'
 >;
 
 export type WorkerMessage =

@@ -30,9 +30,10 @@ export function HistoryForm({ choices, choice, onChange }: Props): VNode {
 
   const select = (value: string): void => {
     const [kind = '', name] = value.split(':');
-    onChange({ ...choice, options: { [kind]: name } });
+    const { map, rename } = options;
+    onChange({ ...choice, options: { [kind]: name, ...(map && { map }), ...(rename && { rename }) } });
   };
-  const set = (name: keyof HistoryOptions, value: string | boolean): void => {
+  const set = (name: keyof HistoryOptions, value: string | boolean | readonly string[]): void => {
     const { [name]: _, ...others } = options;
     onChange({ ...choice, options: value === '' || value === false ? others : { ...others, [name]: value } });
   };
@@ -53,6 +54,17 @@ export function HistoryForm({ choices, choice, onChange }: Props): VNode {
         />
       </label>
     );
+  const pairsField = (name: 'map' | 'rename', label: string, placeholder: string): VNode => (
+    <label class="field">
+      {label}
+      <input
+        key={options[name]?.join()}
+        defaultValue={options[name]?.join() ?? ''}
+        placeholder={placeholder}
+        onChange={({ currentTarget: { value } }) => set(name, value.trim() && [value.trim()])}
+      />
+    </label>
+  );
   const open = (input: HTMLInputElement): void => {
     const chosen = input.files?.[0];
     if (chosen !== undefined) onChange({ ...choice, file: chosen });
@@ -66,7 +78,7 @@ export function HistoryForm({ choices, choice, onChange }: Props): VNode {
         <input type="file" onChange={({ currentTarget }) => open(currentTarget)} />
         <strong>{file?.name ?? 'Drop a history here, or choose a file'}</strong>
         <span class="help">
-          Jepsen’s history.edn, history.txt, jepsen.log or test.jepsen; JSON or JSON lines; also gzipped
+          Jepsen’s history.edn, history.txt, jepsen.log or test.jepsen; JSON, JSON lines or CSV; also gzipped
         </span>
       </label>
       <Select
@@ -103,6 +115,8 @@ export function HistoryForm({ choices, choice, onChange }: Props): VNode {
           Independent keys: each value is [key, value]
         </label>
       )}
+      {pairsField('map', 'Names of fields or columns', 'start=call,end=return,op=f')}
+      {pairsField('rename', 'Names of operations', 'put=write,get=read')}
       <h2>Examples</h2>
       <ul class="examples">
         {EXAMPLE_HISTORIES.map(({ title, name, text, options }) => (

@@ -90,6 +90,7 @@ function flagsOf(options: HistoryOptions): readonly string[] {
   return Object.entries(options).flatMap(([name, value]) => {
     const flag = flagOf(name);
     if (typeof value === 'boolean') return value ? flag : [];
+    if (typeof value !== 'string') return value.map((one) => `${flag} ${shellWord(one)}`);
     // `shellWord` would take a negative number for a path.
     return /^-[\d.]+$/.test(value) ? `${flag}=${value}` : `${flag} ${shellWord(value)}`;
   });

@@ -1,3 +1,6 @@
+import { parseDate } from './dates.ts';
+import { HistoryError, show } from './history-error.ts';
+
 /** A time in nanoseconds since the epoch of the file, which may be 1970 or the boot of a machine. */
 export type Instant = number | bigint;
 
@@ -75,35 +78,63 @@ function typicalGap(times: readonly number[]): number {
   return gaps.sort()[(gaps.length - 1) >> 2] ?? Infinity;
 }
 
-/**
- * Converts a time to nanoseconds: a number or digits in `unit`, or an ISO 8601 date (UTC if it has no time zone).
- *
- * @returns undefined for any other value
- */
-export function parseTime(time: unknown, unit: TimeUnit): Instant | undefined {
-  const number = numberOf(time);
-  if (number === undefined) return typeof time === 'string' ? parseDate(time) : undefined;
-  if (typeof number === 'bigint' || Number.isInteger(number))
-    return unit === 'ns' ? number : BigInt(number) * BigInt(NANOS[unit]);
+/** Converts the times of one file to nanoseconds. */
+export class TimeParser {
+  readonly #unit: TimeUnit;
+  #firstDate: { readonly recorded: unknown; readonly hasZone: boolean } | undefined;
+
+  constructor(unit: TimeUnit) {
+    this.#unit = unit;
+  }
+
+  /**
+   * @param time a number in the file's unit, which may be in quotes, or a date
+   * @throws HistoryError for any other value, or a date that can't be compared with the first one
+   */
+  parse(time: unknown, field: string): Instant {
+    const number = numberOf(time);
+    if (number !== undefined) return inNanos(number, this.#unit, time);
+    const date = parseDate(time);
+    if (date === undefined)
+      throw new HistoryError(
+        `${show(time)} is not a time; expected a number, or a date such as "2024-05-03T10:15:30.123Z"`,
+        { field },
+      );
+    const { seconds, fraction, hasZone } = date;
+    this.#firstDate ??= { recorded: time, hasZone };
+    if (hasZone !== this.#firstDate.hasZone)
+      throw new HistoryError(
+        `${show(time)} has ${hasZone ? 'a' : 'no'} time zone, unlike ${show(this.#firstDate.recorded)}; give all times a zone`,
+        { field },
+      );
+    return BigInt(seconds) * 1_000_000_000n + billionthsOf(fraction);
+  }
+}
+
+function inNanos(number: number | bigint, unit: TimeUnit, recorded: unknown): Instant {
+  if (unit === 'ns' && number === recorded && Number.isInteger(number)) return number;
+  const scale = BigInt(NANOS[unit]);
+  if (typeof number === 'number' && typeof recorded === 'string') {
+    const [whole, fraction] = recorded.split('.');
+    return BigInt(whole!) * scale + (billionthsOf(fraction!) * scale) / 1_000_000_000n;
+  }
+  if (typeof number === 'bigint' || Number.isInteger(number)) return BigInt(number) * scale;
   // Round to six decimal places, which is all the precision that a double has for a date in seconds.
   const whole = Math.floor(number);
   const millionths = BigInt(whole) * 1_000_000n + BigInt(Math.round((number - whole) * 1e6));
-  return (millionths * BigInt(NANOS[unit])) / 1_000_000n;
+  return (millionths * scale) / 1_000_000n;
+}
+
+function billionthsOf(fraction: string): bigint {
+  return BigInt(fraction.slice(0, 9).padEnd(9, '0'));
 }
 
 function numberOf(time: unknown): number | bigint | undefined {
   if (typeof time === 'number') return Number.isFinite(time) ? time : undefined;
-  // The fraction is the counter of a hybrid logical clock.
-  if (typeof time === 'string') return /^\d+(\.\d{10})?$/.test(time) ? BigInt(time.replace(/\..*/, '')) : undefined;
-  return typeof time === 'bigint' ? time : undefined;
-}
-
-const DATE = /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d:\d\d)(?:[.,](\d{1,9})\d*)?\s*(Z|[+-]\d\d:?\d\d)?$/;
-
-function parseDate(text: string): Instant | undefined {
-  const [, day, clock, fraction = '', zone = 'Z'] = DATE.exec(text) ?? [];
-  const millis = Date.parse(`${day}T${clock}${zone}`);
-  return Number.isNaN(millis) ? undefined : BigInt(millis) * 1_000_000n + BigInt(fraction.padEnd(9, '0'));
+  if (typeof time !== 'string') return typeof time === 'bigint' ? time : undefined;
+  // A fraction of ten digits is the counter of a hybrid logical clock.
+  if (/^\d+(\.\d{10})?$/.test(time)) return BigInt(time.replace(/\..*/, ''));
+  return /^\d+\.\d+$/.test(time) ? Number(time) : undefined;
 }
 
 /** Nanoseconds from one time to another; 0 if the second is earlier. */

@@ -1,50 +1,13 @@
 import { groupBy } from '../support/group-by.ts';
 import { compareCanonically, isPlainObject } from './canonical.ts';
-import { type Instant, isNearStart, nanosBetween, parseTime, type TimeUnit } from './clock.ts';
+import { type Instant, isNearStart, nanosBetween, TimeParser, type TimeUnit } from './clock.ts';
 import { errorName, errorNames } from './error-names.ts';
 import { EtcdTransactions, isEtcdOperation } from './etcd.ts';
 import type { RecordSink } from './format.ts';
 import { HistoryError, show } from './history-error.ts';
-import { stringifyJson } from './json/exact-json.ts';
 import { mayBeNote } from './notes.ts';
 import { PAYMENT_FIELDS } from './payment-names.ts';
-import { PaymentRenamer, renameFields } from './rename-fields.ts';
-
-/** Maps the names used in a file to Jepsen's names. */
-export interface ForeignNames {
-  /**
-   * Names of fields. A dot selects a field of an object: `Input.op` → `f`. The fields of a payment, such as `amount`,
-   * are renamed in requests, replies and listed rows.
-   */
-  readonly fields?: ReadonlyMap<string, string>;
-  /** Values of `type` and `f`, and of a payment's `status`: `call` → `invoke`, `put` → `write`. */
-  readonly words?: ReadonlyMap<string, string>;
-}
-
-/**
- * The fields that can be rename targets: an operation's fields, the two times and the result for records that combine
- * call and return, a store's timestamps, and the fields of a payment.
- */
-export const FIELDS: readonly string[] = [
-  'index',
-  'time',
-  'process',
-  'type',
-  'f',
-  'key',
-  'value',
-  'error',
-  'node',
-  'final?',
-  'call',
-  'return',
-  'result',
-  'commitTimestamp',
-  'readTimestamp',
-  'startTimestamp',
-  'storeTimestamp',
-  ...PAYMENT_FIELDS,
-];
+import { type ForeignNames, PaymentRenamer, renameFields, UnusedNames } from './rename-fields.ts';
 
 /** Porcupine can't represent pending calls, so its users give them a huge return time instead. */
 const NEVER = 2n ** 62n;
@@ -97,6 +60,8 @@ interface TimedEvent {
   readonly record: Readonly<Record<string, unknown>>;
   readonly line: number;
   readonly at: Instant;
+  /** Set if the value is a result, which a logger may have wrapped as `{ value: 3 }`. */
+  readonly mayBeWrapped?: true;
 }
 
 interface PairedEvent extends TimedEvent {
@@ -123,22 +88,27 @@ export class ForeignRecords {
   /** The name of each client's last invoked operation, used when a completion omits it. */
   readonly #invoked = new Map<unknown, unknown>();
   readonly #etcd = new EtcdTransactions();
-  readonly #timeUnit: TimeUnit;
+  readonly #times: TimeParser;
+  readonly #unused: UnusedNames;
   /** Events that must be sorted before they are passed on. */
   readonly #events: TimedEvent[] = [];
   #first: Instant | undefined;
   #clients = 0;
   #started = false;
+  #hasRecords = false;
+  /** Whether some argument is a document such as `{ value: 3 }`. A result of that form is then no wrapper. */
+  #hasValueDocuments = false;
 
   constructor(
     sink: RecordSink,
     { names = {}, timeUnit = 'ns', sorted = false, isClientIrrelevant = false, definiteErrors = [] }: Conversion,
   ) {
-    this.#timeUnit = timeUnit;
+    this.#times = new TimeParser(timeUnit);
     this.#definiteErrors = definiteErrors.map(errorName);
     this.#sink = sink;
     const ofRecords = [...(names.fields ?? [])].filter(([, ours]) => !PAYMENT_FIELDS.includes(ours));
     this.#names = { ...names, ...(names.fields && { fields: new Map(ofRecords) }) };
+    this.#unused = new UnusedNames(this.#names);
     this.#payments = new PaymentRenamer(names.fields, names.words);
     this.#sorted = sorted;
     this.#isClientIrrelevant = isClientIrrelevant;
@@ -147,10 +117,11 @@ export class ForeignRecords {
   /** @throws HistoryError if a time can't be parsed */
   push(given: unknown, line: number): void {
     if (!isPlainObject(given)) return this.#sink(given, line);
+    this.#hasRecords = true;
     const record = isEtcdOperation(given) ? this.#etcd.of(given, line) : this.#rename(given);
     if (record === undefined) return;
     if (isCompleteCall(record)) this.#splitCall(record, line);
-    else if (this.#sorted) this.#events.push({ record, line, at: this.#instantOf(record['time'], 'time') });
+    else if (this.#sorted) this.#events.push({ record, line, at: this.#times.parse(record['time'], 'time') });
     else this.#pass(this.#timed(record), line);
   }
 
@@ -165,35 +136,38 @@ export class ForeignRecords {
     return isPlainObject(record) ? this.#timed(record) : record;
   }
 
-  /** The names that were to become fields of a payment, but that no payment had. */
-  get unusedNames(): readonly string[] {
-    return [...this.#payments.unused];
-  }
-
-  /** Passes on the events that had to be sorted. */
+  /**
+   * Passes on the events that had to be sorted.
+   *
+   * @throws HistoryError if a name that was to be translated never occurred
+   */
   finish(): void {
+    if (this.#hasRecords) this.#unused.refuse(this.#payments.unused);
     for (const { record, line } of this.#etcd.finish()) this.#splitCall(record, line);
     const events = orderEvents(this.#events, this.#isClientIrrelevant);
     this.#first = events[0]?.at ?? this.#first;
     const isReordered = events.some(
       ({ record }, i) => Number(record['index']) <= Number(events[i - 1]?.record['index']),
     );
-    for (const { record, line, at } of events) {
-      const time = nanosBetween(this.#first!, at);
+    for (const { record, line, at, mayBeWrapped } of events) {
+      const timed: Record<string, unknown> = { ...record, time: nanosBetween(this.#first!, at) };
       // If sorting changed the order, replace the indices with positions.
-      this.#pass(isReordered ? { ...record, time, index: undefined } : { ...record, time }, line);
+      if (isReordered) timed['index'] = undefined;
+      if (mayBeWrapped && !this.#hasValueDocuments) timed['value'] = valueIn(record['value']);
+      this.#pass(timed, line);
     }
   }
 
   #rename(record: Readonly<Record<string, unknown>>): Readonly<Record<string, unknown>> {
     const { words } = this.#names;
     const known = fieldNamesOf(record, this.#names);
-    if (words === undefined && known === undefined) return record;
+    if (words === undefined && known === undefined) return 'value' in record ? record : this.#payments.rename(record);
+    this.#unused.noteRecord(record);
     const renamed = known === undefined ? { ...record } : renameFields(record, known);
     for (const name of ['type', 'f']) {
       const word = renamed[name];
       if (word === undefined || word === null) continue;
-      renamed[name] = words?.get(typeof word === 'string' ? word : stringifyJson(word)) ?? word;
+      renamed[name] = this.#unused.translate(word);
     }
     if (renamed['type'] === 'invoke') this.#invoked.set(renamed['process'], renamed['f']);
     else renamed['f'] ??= this.#invoked.get(renamed['process']);
@@ -201,9 +175,11 @@ export class ForeignRecords {
       renamed['commitTimestamp'] = renamed['readTimestamp'] = renamed['storeTimestamp'];
       delete renamed['storeTimestamp'];
     }
-    const { value } = renamed;
-    if (words !== undefined && Array.isArray(value) && value.every(Array.isArray))
-      renamed['value'] = value.map(([f, ...rest]: unknown[]) => [words.get(String(f)) ?? f, ...rest]);
+    for (const name of words === undefined ? [] : ['value', 'result']) {
+      const steps = renamed[name];
+      if (Array.isArray(steps) && steps.every(Array.isArray))
+        renamed[name] = steps.map(([f, ...rest]: unknown[]) => [this.#unused.translate(f), ...rest]);
+    }
     if (renamed['type'] === 'ok') renamed['type'] = this.#outcomeOf(renamed['error']);
     return known === PORCUPINE_FIELDS ? interpretKeyValue(renamed) : this.#payments.rename(renamed);
   }
@@ -213,46 +189,37 @@ export class ForeignRecords {
    * outcome unknown.
    */
   #outcomeOf(error: unknown): string {
-    if (isNothing(error)) return 'ok';
+    if (isNoError(error)) return 'ok';
     return errorNames(error).some((name) => this.#definiteErrors.includes(name)) ? 'fail' : 'info';
   }
 
   #splitCall(record: Readonly<Record<string, unknown>>, line: number): void {
-    const { call, return: end, result, type, value = null, ...rest } = record;
+    const { call, return: end, result, type, value = null, ...rest }: Record<string, unknown> = record;
     const outcome = type === undefined ? this.#outcomeOf(rest['error']) : type;
-    const from = this.#instantOf(call, 'call');
+    const from = this.#times.parse(call, 'call');
     const isOpen = !isTime(end);
-    const to = isOpen ? from : this.#instantOf(end, 'return');
+    const to = isOpen ? from : this.#times.parse(end, 'return');
     if (to < from)
       throw new HistoryError(`${show(end)} is before the call at ${show(call)}; expected null if it never returned`, {
         field: 'return',
       });
-    const returned = result === undefined || result === null ? value : valueIn(result);
+    const returned = result ?? value;
+    this.#hasValueDocuments ||= hasValueDocument(value);
+    if (isNoError(rest['error'])) delete rest['error'];
     this.#events.push(
       { record: { ...rest, type: 'invoke', value }, line, at: from },
-      { record: { ...rest, type: isOpen ? 'info' : outcome, value: returned }, line, at: to },
+      { record: { ...rest, type: isOpen ? 'info' : outcome, value: returned }, line, at: to, mayBeWrapped: true },
     );
   }
 
   #timed(record: Readonly<Record<string, unknown>>): Readonly<Record<string, unknown>> {
     const { time } = record;
     if (isNothing(time) || time === -1) return record;
-    const at = this.#instantOf(time, 'time');
+    const at = this.#times.parse(time, 'time');
     // Times that count from the start of the run stay unchanged.
     this.#first ??= isNearStart(at) ? 0 : at;
     if (this.#first === 0 && typeof at === 'number' && at >= 0) return record;
     return { ...record, time: nanosBetween(this.#first, at) };
-  }
-
-  #instantOf(time: unknown, field: string): Instant {
-    const instant = parseTime(time, this.#timeUnit);
-    if (instant !== undefined) return instant;
-    throw new HistoryError(
-      `${show(time)} is not a time; expected a number, or a date such as "2024-05-03T10:15:30.123Z"`,
-      {
-        field,
-      },
-    );
   }
 
   /** Passes a record on. Adds the invocation if the file has none. */
@@ -326,6 +293,17 @@ function valueIn(result: unknown): unknown {
   if (!isPlainObject(result)) return result;
   const [[name, value] = ['', result], ...others] = Object.entries(result);
   return others.length === 0 && name.toLowerCase() === 'value' ? value : result;
+}
+
+function hasValueDocument(argument: unknown): boolean {
+  return Array.isArray(argument) ? argument.some(hasValueDocument) : valueIn(argument) !== argument;
+}
+
+/** Whether a field for errors says that there was none, as `errno: 0` and `errors: []` do. */
+function isNoError(error: unknown): boolean {
+  if (isNothing(error) || error === 0) return true;
+  if (typeof error === 'string') return /^(?:0|-|ok|success|none|null|nil|<nil>)$/i.test(error);
+  return (Array.isArray(error) || isPlainObject(error)) && Object.values(error).every(isNoError);
 }
 
 function isNothing(value: unknown): boolean {

@@ -1,3 +1,4 @@
+import type { ForeignNames } from './rename-fields.ts';
 import { HistoryError, locate } from './history-error.ts';
 
 /** The file format of a history; docs/reference/histories.md describes each. */
@@ -6,6 +7,7 @@ export type Format = (typeof FORMATS)[number];
 export const FORMATS = [
   'jsonl',
   'json',
+  'csv',
   'edn',
   'jepsen-text',
   'jepsen-log',
@@ -36,13 +38,19 @@ export function locating(sink: RecordSink): RecordSink {
  *
  * @throws HistoryError with the line, if the bytes do not match the format
  */
-export type RecordReader = (chunks: AsyncIterable<Uint8Array>, sink: RecordSink) => Promise<void>;
+export type RecordReader = (chunks: AsyncIterable<Uint8Array>, sink: RecordSink, names?: ForeignNames) => Promise<void>;
 
 /** The start of an operation in Jepsen's text files: process and type, each followed by white space. */
 export const OPERATION_START: RegExp = /^(?:-?\d+|:[\w.*+!?/-]+)\s+:(?:invoke|ok|fail|info)(?:\s|$)/;
 
 /** The start of dbcop's text format: comments and separators of sessions, then the first event. */
 const DBCOP_TEXT = /^(?:(?:\/\/[^\n]*|-+[\t\r ]*)\n\s*)*\[\s*[\p{L}\p{N}_]+[:=]=/u;
+
+/** The header of a table: a line of three or more names, with the same separator between them. */
+const NAME = String.raw` *"?[\p{L}_][^,;\t|"[\]{}\r\n]*"? *`;
+const TABLE_HEADER = new RegExp(`^(?:""|${NAME})?([,;\\t|])${NAME}(?:\\1${NAME})+\\1*$`, 'mu');
+/** The header comes early, and trying a long line would take long. */
+const TABLE_HEAD_LENGTH = 4096;
 
 /** The first bytes of a Jepsen store file. */
 const STORE_MAGIC = 'JEPSEN';
@@ -63,6 +71,8 @@ export function detectFormat(head: Uint8Array): Format {
   const text = new TextDecoder().decode(head).trimStart();
   if (text === '') return 'jsonl';
   if (text.startsWith(STORE_MAGIC)) return 'jepsen-store';
+  // A table may have any title, but these are the beginnings of other formats.
+  if (!/^(?:[{(]|;+ |\[\s*[[{]|\/\/)/.test(text) && TABLE_HEADER.test(text.slice(0, TABLE_HEAD_LENGTH))) return 'csv';
   if (/^[;(#]/.test(text) && !text.startsWith('#<')) return 'edn';
   if (/^\[\s*\[\s*\{\s*"(?:events|success)"/.test(text) || /^\{\s*"params"\s*:/.test(text)) return 'dbcop';
   // It is JSON rather than JSON Lines if the first object spans several lines, or if the first line holds several

@@ -39,6 +39,7 @@ export interface ReadOptions extends Conversion {
 const readers: Readonly<Record<Format, () => Promise<RecordReader>>> = {
   jsonl: async () => (await import('./json/read-jsonl.ts')).readJsonl,
   json: async () => (await import('./json/read-json.ts')).readJsonArray,
+  csv: async () => (await import('./csv.ts')).readCsv,
   edn: async () => (await import('./edn/read-edn.ts')).readEdn,
   'jepsen-text': async () => (await import('./jepsen/read-jepsen.ts')).readJepsenText,
   'jepsen-log': async () => (await import('./jepsen/read-jepsen.ts')).readJepsenLog,
@@ -108,10 +109,10 @@ export interface Input {
 }
 
 /** Formats that do not define the unit of their times. */
-const FORMATS_WITHOUT_UNIT: readonly Format[] = ['jsonl', 'json', 'edn'];
+const FORMATS_WITHOUT_UNIT: readonly Format[] = ['jsonl', 'json', 'csv', 'edn'];
 
 /** Formats in which a truncated line may still be valid. */
-const FORMATS_WITH_OPEN_LINES: readonly Format[] = ['jepsen-text', 'jepsen-log', 'awdit', 'dbcop-text'];
+const FORMATS_WITH_OPEN_LINES: readonly Format[] = ['csv', 'jepsen-text', 'jepsen-log', 'awdit', 'dbcop-text'];
 const NEWLINE = 10;
 
 async function* watchEnd(
@@ -135,7 +136,7 @@ export async function inputOf({ size, head, chunks, close }: OpenedSource, optio
       throw new HistoryError(`--time-unit (\`timeUnit\`) does not apply to the format ${format}`);
     const { renumber = true, independent = false, onOtherField, onIncomplete } = options;
     const intake = new Intake({ renumber, independent, onOtherField, onIncomplete });
-    const sample = hasFreeUnit && intake.renumber ? await firstRecords(format, head) : [];
+    const sample = hasFreeUnit && intake.renumber ? await firstRecords(format, head, options) : [];
     const timeUnit = options.timeUnit ?? assumeTimeUnit(sample, options);
     const needsConversion =
       options.names !== undefined || options.sorted === true || timeUnit !== 'ns' || (renumber && mayBeForeign(sample));
@@ -161,13 +162,17 @@ async function* inSmallChunks(head: Uint8Array): AsyncGenerator<Uint8Array> {
 }
 
 /** The first records in the head of a file. Errors are left to the main pass, since the head may end inside a record. */
-async function firstRecords(format: Format, head: Uint8Array): Promise<readonly unknown[]> {
+async function firstRecords(format: Format, head: Uint8Array, { names }: ReadOptions): Promise<readonly unknown[]> {
   const records: unknown[] = [];
   const read = await readers[format]();
   try {
-    await read(inSmallChunks(head), (record) => {
-      if (records.push(record) === SAMPLE_RECORDS) throw new HistoryError('end of the sample');
-    });
+    await read(
+      inSmallChunks(head),
+      (record) => {
+        if (records.push(record) === SAMPLE_RECORDS) throw new HistoryError('end of the sample');
+      },
+      names,
+    );
   } catch (error) {
     if (!(error instanceof HistoryError)) throw error;
   }
@@ -218,10 +223,8 @@ async function readRecords(
   const records: ForeignRecords = new ForeignRecords(accept, conversion);
   const convert = locating((record, line) => records.push(record, line));
   const read = await readers[format]();
-  await read(chunks, intake.renumber ? convert : accept);
+  await read(chunks, intake.renumber ? convert : accept, conversion.names);
   records.finish();
-  for (const name of records.unusedNames)
-    conversion.onIncomplete?.(`no payment has the field ${name}, although --map names it`);
   return records;
 }
 

@@ -1,7 +1,45 @@
 import { isPlainObject, setOwn } from './canonical.ts';
+import { HistoryError } from './history-error.ts';
+import { stringifyJson } from './json/exact-json.ts';
 import { LIST_OF, PAYMENT_FIELDS, REPLY_FIELDS, STATUSES } from './payment-names.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
+
+/** Maps the names used in a file to Jepsen's names. */
+export interface ForeignNames {
+  /**
+   * Names of fields. A dot selects a field of an object: `Input.op` → `f`. The fields of a payment, such as `amount`,
+   * are renamed in requests, replies and listed rows.
+   */
+  readonly fields?: ReadonlyMap<string, string>;
+  /** Values of `type` and `f`, and of a payment's `status`: `call` → `invoke`, `put` → `write`. */
+  readonly words?: ReadonlyMap<string, string>;
+}
+
+/**
+ * The fields that can be rename targets: an operation's fields, the two times and the result for records that combine
+ * call and return, a store's timestamps, and the fields of a payment.
+ */
+export const FIELDS: readonly string[] = [
+  'index',
+  'time',
+  'process',
+  'type',
+  'f',
+  'key',
+  'value',
+  'error',
+  'node',
+  'final?',
+  'call',
+  'return',
+  'result',
+  'commitTimestamp',
+  'readTimestamp',
+  'startTimestamp',
+  'storeTimestamp',
+  ...PAYMENT_FIELDS,
+];
 
 /** @param fields maps each path, whose names are separated by dots, to its new name */
 export function renameFields(record: Fields, fields: ReadonlyMap<string, string>): Record<string, unknown> {
@@ -17,8 +55,15 @@ export function renameFields(record: Fields, fields: ReadonlyMap<string, string>
   return renamed;
 }
 
-function fieldAt(record: Fields, path: string): unknown {
-  return path.split('.').reduce<unknown>((at, name) => (isPlainObject(at) ? at[name] : undefined), record);
+/** A name may itself contain dots, as in OpenTelemetry's `db.key`. */
+function fieldAt(record: unknown, path: string): unknown {
+  if (!isPlainObject(record)) return undefined;
+  if (Object.hasOwn(record, path)) return record[path];
+  for (let dot = path.indexOf('.'); dot >= 0; dot = path.indexOf('.', dot + 1)) {
+    const found = fieldAt(record[path.slice(0, dot)], path.slice(dot + 1));
+    if (found !== undefined) return found;
+  }
+  return undefined;
 }
 
 /** The parts of the field at `path` that are not renamed; undefined if there are none. */
@@ -31,6 +76,57 @@ function withoutRenamed(field: unknown, path: string, fields: ReadonlyMap<string
   return rest.length === 0 ? undefined : Object.fromEntries(rest);
 }
 
+/** Any other word for a type or a status is refused, so a misspelt name for one of these can't go unnoticed. */
+const CLOSED_WORDS: readonly string[] = ['invoke', 'ok', 'fail', 'info', ...STATUSES];
+
+/** Finds the names to be translated that a file never uses. They may be misspelt, and then change the verdict. */
+export class UnusedNames {
+  readonly #fields: Map<string, string>;
+  readonly #words: Set<string>;
+  readonly #all: ForeignNames;
+  /** Some fields that stay untranslated, as suggestions. */
+  readonly #others = new Set<string>();
+
+  constructor(names: ForeignNames) {
+    this.#all = names;
+    this.#fields = new Map(names.fields);
+    this.#words = new Set(
+      [...(names.words ?? [])].flatMap(([word, ours]) => (CLOSED_WORDS.includes(ours) ? [] : word)),
+    );
+  }
+
+  noteRecord(record: Fields): void {
+    if (this.#fields.size === 0) return;
+    for (const path of this.#fields.keys()) if (fieldAt(record, path) !== undefined) this.#fields.delete(path);
+    for (const name in record)
+      if (this.#others.size < MAX_SUGGESTED && !FIELDS.includes(name) && !this.#all.fields!.has(name))
+        this.#others.add(name);
+  }
+
+  /** Translates a word, or returns it unchanged. */
+  translate(word: unknown): unknown {
+    const text = typeof word === 'string' ? word : stringifyJson(word);
+    this.#words.delete(text);
+    return this.#all.words?.get(text) ?? word;
+  }
+
+  /**
+   * @param ofPayments the unused names of the fields of a payment
+   * @throws HistoryError if a name was never used
+   */
+  refuse(ofPayments: ReadonlySet<string>): void {
+    // A log may have no errors. The name of their field can't be misspelt if there is no other field.
+    const unused = [...this.#fields].filter(([, ours]) => ours !== 'error' || this.#others.size > 0);
+    const [field] = [...unused.map(([theirs]) => theirs), ...ofPayments];
+    const others = this.#others.size === 0 ? '' : `. Its other fields are ${[...this.#others].join(', ')}`;
+    if (field !== undefined) throw new HistoryError(`no record has the field ${field}, which --map names${others}`);
+    const [word] = this.#words;
+    if (word !== undefined) throw new HistoryError(`no operation or step is called ${word}, which --rename names`);
+  }
+}
+
+const MAX_SUGGESTED = 12;
+
 /** The fields of a record that hold payments. */
 const PARTS: readonly string[] = ['value', 'result'];
 
@@ -39,6 +135,8 @@ export class PaymentRenamer {
   /** The paths that no payment has had so far. */
   readonly unused: Set<string>;
   readonly #fields: ReadonlyMap<string, string>;
+  /** In a record without a value, such as a row of a table, the fields of a payment may have our own names. */
+  readonly #ofFlatRecords: ReadonlyMap<string, string>;
   readonly #words: ReadonlyMap<string, string> | undefined;
 
   constructor(fields: ReadonlyMap<string, string> = new Map(), words?: ReadonlyMap<string, string>) {
@@ -50,6 +148,9 @@ export class PaymentRenamer {
     };
     const ofPayments = [...fields].filter(([, ours]) => PAYMENT_FIELDS.includes(ours));
     this.#fields = new Map(ofPayments.map(([theirs, ours]) => [inPayment(theirs), ours]));
+    // An `id` is more likely that of the row.
+    const ownNames = PAYMENT_FIELDS.filter((name) => name !== 'id' && ofPayments.every((pair) => !pair.includes(name)));
+    this.#ofFlatRecords = new Map([...ownNames.map((name) => [name, name] as const), ...this.#fields]);
     this.#words = words;
     this.unused = new Set(this.#fields.keys());
   }
@@ -60,7 +161,7 @@ export class PaymentRenamer {
     const isList = Object.values<unknown>(LIST_OF).includes(f);
     if (!isList && !Object.hasOwn(LIST_OF, String(f))) return record;
     // A flat log has the fields of the payment next to those of the operation.
-    const flat = [...this.#fields].filter(([theirs]) => {
+    const flat = [...((record['value'] ?? null) === null ? this.#ofFlatRecords : this.#fields)].filter(([theirs]) => {
       const value = fieldAt(record, theirs);
       return value !== undefined && typeof value !== 'object' && theirs !== 'type';
     });

@@ -53,7 +53,7 @@ function headOf(path: string): string {
   const head = Buffer.alloc(HEAD_BYTES);
   const file = openSync(path, 'r');
   try {
-    return head.toString('utf8', 0, readSync(file, head));
+    return new TextDecoder().decode(head.subarray(0, readSync(file, head)));
   } finally {
     closeSync(file);
   }

@@ -123,6 +123,7 @@ test.each([
   'docs/reference/external-consistency',
   'docs/reference/linearizability',
   'docs/reference/exactly-once',
+  'docs/reference/histories',
 ])('the commands of %s print what it shows', async (page) => {
   const text = read(page);
   await expectShownOutput(text, projectOf(text));

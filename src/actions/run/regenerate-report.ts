@@ -1,5 +1,5 @@
 import { basename, dirname, join, resolve } from 'node:path';
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync } from 'node:fs';
 import { judgeScore } from '../../checkers/core/claims/judge.ts';
 import { partialScore, scoreRuns } from '../../checkers/core/claims/scorecard.ts';
 import { capabilitiesOf } from '../../definition/runners/runner-of.ts';
@@ -25,6 +25,7 @@ import { faultsName } from '../../search/plans/setting.ts';
 import { UsageError } from '../../support/errors.ts';
 import { groupBy } from '../../support/group-by.ts';
 import { prepareDirectory } from '../../support/prepare-directory.ts';
+import { readText } from '../../support/read-text.ts';
 import { compileSchema, COUNTS, fields, listSchema } from '../../support/schemas.ts';
 import { diagnose } from '../cases/diagnose.ts';
 import { RUNS_FOLDER } from '../folders.ts';
@@ -201,7 +202,7 @@ async function readMeasured(
 
 function readJson(path: string): unknown {
   try {
-    return JSON.parse(readFileSync(path, 'utf8')) as unknown;
+    return JSON.parse(readText(path)) as unknown;
   } catch {
     throw new UsageError(`${path} is not valid JSON; regenerate or remove it.`);
   }

@@ -1,4 +1,5 @@
 import { isPlainObject, narrow } from '../../history/canonical.ts';
+import { parseDate, type ParsedDate } from '../../history/dates.ts';
 import { HistoryError, type HistoryPlace, show } from '../../history/history-error.ts';
 import { type Integer, isInteger } from '../core/operations/integer.ts';
 
@@ -17,7 +18,6 @@ const ONE = 10n ** BigInt(FRACTION_DIGITS);
 const LOGICAL_LIMIT = 2n ** 64n;
 
 const DECIMAL = /^(-?)(\d+)(?:\.(\d+))?$/;
-const DATE = /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d:\d\d)(?:[.,](\d+))? ?(Z|([+-])([01]\d|2[0-3])(?::?([0-5]\d))?)?$/i;
 
 /**
  * The two fields of a clock: the hybrid logical clocks of MongoDB, TiDB and CockroachDB, and the `Timestamp` of Protocol
@@ -30,8 +30,8 @@ const CLOCK_FIELDS = [
   ['seconds', 'nanos'],
 ] as const;
 
-/** MongoDB's Extended JSON wraps a clock in an object, and the EDN reader does so with dates and exact decimals. */
-const WRAPPERS: readonly string[] = ['$timestamp', '#inst', '#decimal'];
+/** MongoDB's Extended JSON wraps a clock in an object, and the EDN reader does so with exact decimals. */
+const WRAPPERS: readonly string[] = ['$timestamp', '#decimal'];
 
 /** Converts the timestamps of one history without loss of precision. The first timestamp sets the form of the rest. */
 export class TimestampScale {
@@ -64,8 +64,9 @@ function describeInvalid(recorded: unknown): string {
 }
 
 function parseTimestamp(recorded: unknown): Parsed | undefined {
-  if (typeof recorded === 'string' || isInteger(recorded))
-    return parseDecimal(String(recorded)) ?? parseDate(String(recorded));
+  const date = parseDate(recorded);
+  if (date !== undefined) return scaleDate(date);
+  if (typeof recorded === 'string' || isInteger(recorded)) return parseDecimal(String(recorded));
   if (Array.isArray(recorded)) return recorded.length === 2 ? parseClock('pair', recorded[0], recorded[1]) : undefined;
   if (!isPlainObject(recorded)) return undefined;
   const names = Object.keys(recorded);
@@ -82,18 +83,10 @@ function parseDecimal(text: string): Parsed | undefined {
   return { form: 'decimal', timestamp: BigInt(`${sign}${whole}${fraction.padEnd(FRACTION_DIGITS, '0')}`) };
 }
 
-function parseDate(text: string): Parsed | undefined {
-  const [, day, clock, fraction = '', zone, sign, hours = 0, minutes = 0] = DATE.exec(text) ?? [];
-  // oxlint-disable-next-line no-restricted-globals -- This reads no clock.
-  const date = new Date(`${day}T${clock}Z`);
-  // `Date` turns February 30 into a day in March.
-  if (day === undefined || date.getUTCDate() !== Number(day.slice(-2))) return undefined;
+function scaleDate({ seconds, fraction, hasZone }: ParsedDate): Parsed | undefined {
   if (fraction.length > FRACTION_DIGITS) return undefined;
-  const offset = (sign === '-' ? -60 : 60) * (60 * Number(hours) + Number(minutes));
-  return {
-    form: zone === undefined ? 'local date' : 'date',
-    timestamp: BigInt(date.getTime() / 1000 - offset) * ONE + BigInt(fraction.padEnd(FRACTION_DIGITS, '0')),
-  };
+  const timestamp = BigInt(seconds) * ONE + BigInt(fraction.padEnd(FRACTION_DIGITS, '0'));
+  return { form: hasZone ? 'date' : 'local date', timestamp };
 }
 
 function parseClock(form: string, physical: unknown, logical: unknown): Parsed | undefined {

@@ -1,7 +1,7 @@
 import { TIME_UNITS } from '../../history/clock.ts';
-import { FIELDS } from '../../history/foreign-records.ts';
 import { FORMATS } from '../../history/format.ts';
 import type { ReadOptions } from '../../history/input.ts';
+import { FIELDS } from '../../history/rename-fields.ts';
 import { flagOf } from '../../history/text/plain-text.ts';
 import { UsageError } from '../../support/errors.ts';
 import { parseName } from '../../support/unknown-name-error.ts';
@@ -108,7 +108,9 @@ export function parseReadOptions({ format, map, rename, timeUnit, sort, renumber
 
 /** Parses comma-separated `FROM=TO` pairs. */
 function parsePairs(flag: string, given: readonly string[], example: string): ReadonlyMap<string, string> {
-  const pairs = given.flatMap((several) => several.split(',')).map((pair) => pair.split('='));
+  const pairs = given
+    .flatMap((several) => several.split(','))
+    .map((pair) => pair.split('=').map((name) => name.trim()));
   const wrong = pairs.find((pair) => pair.length !== 2 || pair.includes(''));
   if (wrong !== undefined)
     throw new UsageError(`invalid ${flag} ${wrong.join('=')}: expected FROM=TO, such as ${example}.`);

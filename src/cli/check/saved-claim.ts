@@ -1,8 +1,9 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import type { Catalog } from '../../definition/catalog.ts';
 import type { Run } from '../../definition/run.ts';
 import { fileBeside } from '../../search/cases/saved-run.ts';
 import { UsageError } from '../../support/errors.ts';
+import { readText } from '../../support/read-text.ts';
 import type { CommandInput } from '../command.ts';
 import { openCase } from '../options/open-case.ts';
 
@@ -18,7 +19,7 @@ export async function inferSavedClaim(
 ): Promise<{ options: { claim: string }; assumption: string; catalog: Catalog }> {
   const { catalog, system, recorded } = await openCase(input, caseFile);
   const runFile = fileBeside(caseFile, 'run.json');
-  const run = existsSync(runFile) ? (JSON.parse(readFileSync(runFile, 'utf8')) as Partial<Run>) : {};
+  const run = existsSync(runFile) ? (JSON.parse(readText(runFile)) as Partial<Run>) : {};
   if (recorded.digest === undefined || run.ending !== undefined)
     throw new UsageError(
       `${caseFile}: the run ended early, so guarantees that need the final operations could report false violations. ` +

@@ -14,7 +14,7 @@ import { refuseFlags } from '../options/table.ts';
 
 export const CHECK: CommandDefinition = {
   description:
-    "Checks histories recorded by capcheck or other tools (JSON lines, JSON, EDN, Jepsen logs) against a workload's " +
+    "Checks histories recorded by capcheck or other tools (JSON lines, JSON, CSV, EDN, Jepsen logs) against a workload's " +
     "guarantees, a sequential specification, an isolation level, or a system's claim. With --out, writes an HTML report for each history.",
   argument: [
     '<file...>',

@@ -1,5 +1,4 @@
 // Translates the flags that name, change or define a test into the modules of a catalog.
-import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { Catalog } from '../../definition/catalog.ts';
 import { variantName } from '../../definition/export-names.ts';
@@ -10,6 +9,7 @@ import type { TestDefinition } from '../../services/definition/tests/test-defini
 import type { TestModule } from '../../services/load-catalog.ts';
 import { SIMULATED_STORES, STORE_NAMES } from '../../services/stores/catalogue.ts';
 import { UsageError } from '../../support/errors.ts';
+import { readText } from '../../support/read-text.ts';
 import { parseName } from '../../support/unknown-name-error.ts';
 import { findModules, isSourceFile, type WantedCode } from './find-modules.ts';
 import { optionNames } from './option.ts';
@@ -89,7 +89,7 @@ function recordFlags(typed: TypedFlags): RecordedOptions {
   const flags: TypedFlags = {
     ...(typed.bin !== undefined && { workload: 'lin-kv' }),
     ...others,
-    ...(nodesFile !== undefined && { nodes: splitList(readFileSync(String(nodesFile), 'utf8')).join() }),
+    ...(nodesFile !== undefined && { nodes: splitList(readText(String(nodesFile))).join() }),
   };
   return Object.fromEntries(RECORDED_NAMES.flatMap((name) => (flags[name] ? [[name, flags[name]]] : [])));
 }

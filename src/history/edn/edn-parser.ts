@@ -120,14 +120,15 @@ export class EdnParser {
     const { source } = this;
     const items: unknown[] = [];
     if (++this.#depth > NESTING_LIMIT) throw this.fail(`nests deeper than ${NESTING_LIMIT} levels`);
-    source.position++;
-    for (;;) {
-      const item = this.#read();
-      if (item === END_OF_TEXT) throw this.fail(`unexpected end of file; expected ${show(closerOf(opener))}`);
-      if (item === CLOSING) break;
-      items.push(item);
+    const start = source.position++;
+    for (let item = this.#read(); item !== END_OF_TEXT && item !== CLOSING; item = this.#read()) items.push(item);
+    if (source.peek() !== closers[opener]) {
+      const line = source.lineAt(start);
+      const found = this.#currentCharacter();
+      const next = found === '' ? 'the end of the file' : `${show(found)} on line ${source.lineAt(source.position)}`;
+      throw new HistoryError(`${show(String.fromCharCode(opener))} is not closed before ${next}`, { line });
     }
-    this.close(opener);
+    source.position++;
     this.#depth--;
     return items;
   }

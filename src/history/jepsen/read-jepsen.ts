@@ -1,3 +1,4 @@
+import { parseDate } from '../dates.ts';
 import { CLOSING, EdnParser, EdnText, END_OF_TEXT } from '../edn/edn-parser.ts';
 import { OPERATION_START, type RecordSink } from '../format.ts';
 import { HistoryError } from '../history-error.ts';
@@ -56,9 +57,9 @@ export async function readJepsenLog(chunks: AsyncIterable<Uint8Array>, sink: Rec
     if (!OPERATION_START.test(operation)) return;
     found++;
     const { record } = parseOperation(operation, line);
-    const [, day, clock, millis] = LOG_TIME.exec(prefix!) ?? [];
-    if (day === undefined) return sink(record, line);
-    const at = Date.parse(`${day}T${clock}.${millis}Z`);
+    const date = parseDate(LOG_TIME.exec(prefix!)?.[0]);
+    if (date === undefined) return sink(record, line);
+    const at = 1000 * date.seconds + Number(date.fraction);
     first ??= at;
     // Keep times from going backwards. Workers log a line slightly after reading the clock, so timestamps can be out of
     // order.

@@ -62,8 +62,11 @@ class Elements {
 
   finish(): void {
     if (this.#depth === 0 && (this.#finished || this.#isSeries)) return;
-    const open = this.#isSeries ? `the object on line ${this.#elementLine}` : 'the array';
-    throw new HistoryError(`the file is truncated: ${open} is not closed`, { line: this.line });
+    // The bracket that ends the array also lowers the depth, so any text that is left may hold the unclosed one.
+    const line = lineOfStart(this.#element, this.#elementLine);
+    if (this.#element.trim() === '' || (this.#depth === 1 && !this.#inString && !this.#element.trimEnd().endsWith(']')))
+      throw new HistoryError('the file is truncated: the array is not closed', { line: this.line });
+    throw new HistoryError('the operation that begins here is not closed, or the file is truncated', { line });
   }
 
   #scanString(code: number): void {
@@ -106,8 +109,7 @@ class Elements {
   }
 
   #parse(text: string): void {
-    const blank = text.length - text.trimStart().length;
-    const line = this.#elementLine + (text.slice(0, blank).match(/\n/g)?.length ?? 0);
+    const line = lineOfStart(text, this.#elementLine);
     if (text.trim() === '') throw new HistoryError('missing operation before or after a comma', { line });
     let element: unknown;
     try {
@@ -119,4 +121,10 @@ class Elements {
     this.#count++;
     this.#sink(element, line);
   }
+}
+
+/** The line of the first character that is not blank. */
+function lineOfStart(text: string, firstLine: number): number {
+  const blank = text.length - text.trimStart().length;
+  return firstLine + (text.slice(0, blank).match(/\n/g)?.length ?? 0);
 }

@@ -298,6 +298,8 @@ export interface FileLine {
 
 const CHUNK_BYTES = 1 << 20;
 const LINE_FEED = 10;
+/** Drops a byte order mark. */
+const UTF8 = new TextDecoder();
 
 /** The lines of an open file. Keeps only one line and one chunk in memory. */
 function* readLines(file: number): Generator<FileLine> {
@@ -321,5 +323,5 @@ function* readLines(file: number): Generator<FileLine> {
 }
 
 function lineOf(bytes: Buffer, offset: number, isComplete: boolean): FileLine {
-  return { text: bytes.toString('utf8'), offset, bytes: bytes.length, isComplete };
+  return { text: UTF8.decode(bytes), offset, bytes: bytes.length, isComplete };
 }

@@ -1,6 +1,6 @@
-import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { isOwnFile, writeOwnFile } from '../../support/own-files.ts';
+import { readText } from '../../support/read-text.ts';
 import { CaseError } from '../cases/case-file.ts';
 import type { RunResult } from '../plans/run-result.ts';
 import { RunNumbers } from './campaign.ts';
@@ -45,7 +45,7 @@ export function writeResults(path: string, results: readonly RunResult[], overvi
  * @throws CaseError for an invalid line; the message has the file and the line
  */
 export function readResults(path: string): StoredResults {
-  const lines = readFileSync(path, 'utf8')
+  const lines = readText(path)
     .split('\n')
     .flatMap((line, i) => (line === '' ? [] : [parseLine(path, line, i + 1)]));
   const results = lines.flatMap(({ kind, ...result }) => (kind === 'result' ? [result as RunResult] : []));

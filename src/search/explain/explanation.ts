@@ -1,7 +1,8 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import type { ValidateFunction } from 'ajv';
 import { isFields } from '../../history/text/values.ts';
 import type { Fault } from '../../nemesis/faults/catalogue.ts';
+import { readText } from '../../support/read-text.ts';
 import { compileSchema, COUNTS, fields, kinds, listSchema } from '../../support/schemas.ts';
 import type { PlannedOperation } from '../../workloads/planned-operation.ts';
 import { parseCaseJson, validateFile } from '../cases/case-file.ts';
@@ -81,7 +82,7 @@ export function explanationBeside(casePath: string): { readonly explanation?: Ex
   const path = explanationPath(casePath);
   if (!existsSync(path)) return {};
   const expected = 'the output of `capcheck explain`';
-  const content = parseCaseJson(path, readFileSync(path, 'utf8'), expected);
+  const content = parseCaseJson(path, readText(path), expected);
   if (isFields(content) && /^capcheck-explanation\/[12]$/.test(String(content['format']))) return {};
   compiled ??= compileSchema<Explanation>(SCHEMA, 'case', 'scenario');
   return { explanation: validateFile(path, content, compiled, expected) };

@@ -1,10 +1,11 @@
 // The baseline of an atomicity test: a file beside the test, with one entry for each known finding.
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { extname } from 'node:path';
 import { variantName } from '../../definition/export-names.ts';
 import { isPlainObject } from '../../history/canonical.ts';
 import { ModuleError } from '../../support/errors.ts';
 import { groupBy } from '../../support/group-by.ts';
+import { readText } from '../../support/read-text.ts';
 import { checkOptionNames, parseName } from '../../support/unknown-name-error.ts';
 import { writeAtomically } from '../../support/write-atomically.ts';
 import type { TestOrigin } from '../definition/tests/test.ts';
@@ -36,7 +37,7 @@ export function readBaseline({ file: testFile, exportName }: TestOrigin): Baseli
   const file = `${testFile.slice(0, testFile.length - extname(testFile).length)}${variant}.baseline.json`;
   if (!existsSync(file)) return { file, entries: [] };
   try {
-    const content = Object(JSON.parse(readFileSync(file, 'utf8'))) as Record<string, unknown>;
+    const content = Object(JSON.parse(readText(file))) as Record<string, unknown>;
     const { format, accept, columns = {} } = content;
     if ((format !== FORMAT && format !== OLD_FORMAT) || !Array.isArray(accept))
       throw new Error(`expected { "format": "${FORMAT}", "accept": [ … ] }.`);

@@ -1,5 +1,6 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { UsageError } from '../../support/errors.ts';
+import { readText } from '../../support/read-text.ts';
 import { parseName } from '../../support/unknown-name-error.ts';
 import { OTHER_ADD_ONS, PURE_REPLACEMENTS } from '../definition/nodes/known-packages.ts';
 import type { NodeDefinition } from '../definition/nodes/node-definition.ts';
@@ -99,7 +100,7 @@ function hasAddOn(dependencies: readonly string[]): boolean {
 function readManifest(): Manifest {
   if (!existsSync('package.json')) return {};
   try {
-    return JSON.parse(readFileSync('package.json', 'utf8')) as Manifest;
+    return JSON.parse(readText('package.json')) as Manifest;
   } catch (error) {
     throw new UsageError(`cannot read package.json: ${(error as Error).message}`);
   }

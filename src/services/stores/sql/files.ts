@@ -53,7 +53,9 @@ function filesAt(store: string, path: string): readonly string[] {
 }
 
 function readSqlFile(path: string): SqlFile {
-  const bytes = path.endsWith('.gz') ? decompress(path) : readFileSync(path);
+  const file = path.endsWith('.gz') ? decompress(path) : readFileSync(path);
+  // A server takes a byte order mark for a part of the first statement. The rest may have any encoding.
+  const bytes = file.toString('utf8', 0, 3) === '\uFEFF' ? file.subarray(3) : file;
   const header = bytes.toString('latin1', 0, HEADER_BYTES);
   if (ARCHIVE.test(header)) refuseArchive(path);
   if (DUMP.test(header) && !UP_PART.test(header)) return { path, content: bytes, isDump: true };

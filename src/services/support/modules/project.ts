@@ -1,9 +1,10 @@
 // Reads the package.json and tsconfig.json that apply to a file.
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import type * as GetTsconfig from 'get-tsconfig';
 import { memoized } from '../../../support/memoized.ts';
+import { readText } from '../../../support/read-text.ts';
 
 export interface Tsconfig {
   /** Includes the options inherited through `extends`. */
@@ -28,9 +29,7 @@ export const declaredFormatOf: (file: string) => string | undefined = memoized((
   return manifest === undefined || isInstalled(manifest) !== isInstalled(file) ? undefined : typeOfPackage(manifest);
 });
 
-const typeOfPackage = memoized(
-  (manifest: string) => (JSON.parse(readFileSync(manifest, 'utf8')) as { type?: string }).type,
-);
+const typeOfPackage = memoized((manifest: string) => (JSON.parse(readText(manifest)) as { type?: string }).type);
 
 /** Whether Node runs the file as an ES module, whatever its syntax. */
 export function isModuleFile(file: string): boolean {

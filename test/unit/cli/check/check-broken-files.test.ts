@@ -46,7 +46,7 @@ describe('an invalid file exits with 254 and reports the location', () => {
       'cut.json',
       '[{"process":0,"type":"invoke","f":"read"},\n{"process":0,',
       'register',
-      'line 2: the file is truncated: the array is not closed',
+      'line 2: the operation that begins here is not closed, or the file is truncated',
     ],
     [
       'comma.json',
@@ -64,7 +64,7 @@ describe('an invalid file exits with 254 and reports the location', () => {
       'cut.edn',
       '[{:process 0 :type :invoke :f :read}\n{:process 0 :type',
       'register',
-      'line 2: unexpected end of file; expected "}"',
+      'line 2: "{" is not closed before the end of the file',
     ],
     [
       'type.edn',

@@ -189,7 +189,7 @@ test('clients may have numbers beyond 2^53', async () => {
 test('transaction steps can be renamed', async () => {
   const content = lines(...call(0, 'txn', [['read', 'x', 5]], [['read', 'x', 5]]));
   expect((await checkContent('h.jsonl', content, '--isolation', 'serializable')).err).toContain('--rename');
-  const renamed = await checkContent('h.jsonl', content, '--isolation', 'serializable', '--rename', 'read=r,write=w');
+  const renamed = await checkContent('h.jsonl', content, '--isolation', 'serializable', '--rename', 'read=r');
   expect(renamed).toMatchObject({ code: 1 });
 });
 

@@ -51,9 +51,9 @@ describe.each([
     expect([code, out]).toEqual([1, expect.stringMatching(/altered: .*usd.* specified .*jpy/)]);
   });
 
-  test('names a mapped field that no payment has', async () => {
-    const { out } = await check(recordsIn('jpy'), `${flags} --map ordr=order`);
-    expect(out).toContain('no payment has the field ordr');
+  test('refuses a mapped field that no payment has', async () => {
+    const { err } = await check(recordsIn('jpy'), `${flags} --map ordr=order`);
+    expect(err).toContain('no record has the field ordr');
   });
 });
 

@@ -125,8 +125,8 @@ describe('EdnParser reads', () => {
 
 describe('EdnParser rejects', () => {
   test.each([
-    ['[1\n 2', 'HistoryError: line 2: unexpected end of file; expected "]"'],
-    ['(1\n 2]', 'HistoryError: line 2: unexpected "]"; expected ")"'],
+    ['[1\n 2', 'HistoryError: line 1: "[" is not closed before the end of the file'],
+    ['(1\n 2]', 'HistoryError: line 1: "(" is not closed before "]" on line 2'],
     ['{:a}', 'HistoryError: line 1: a map has a key without a value'],
     ['{:a 1\n :a 2}', 'HistoryError: line 2: a map has a duplicate key'],
     ['{[1] 1 [1] 2}', 'HistoryError: line 1: a map has a duplicate key'],

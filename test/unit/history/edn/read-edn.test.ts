@@ -41,7 +41,7 @@ describe('readEdn', () => {
     ['[{:a 1}\n{:b 2}\n', 'HistoryError: line 3: the file is truncated: "[" on line 1 is not closed'],
     ['({:a 1}', 'HistoryError: line 1: the file is truncated: "(" on line 1 is not closed'],
     ['[{:a 1}]\n]', 'HistoryError: line 2: unexpected content after the collection of operations'],
-    ['; x\n({:a 1}\n{:b ', 'HistoryError: line 3: unexpected end of file; expected "}"'],
+    ['; x\n({:a 1}\n{:b ', 'HistoryError: line 3: "{" is not closed before the end of the file'],
     ['[{:a 1}]\n{:b 2}', 'HistoryError: line 2: unexpected content after the collection of operations'],
     ['[{:a 1})', 'HistoryError: line 1: unexpected ")"; expected "]"'],
     ['{:a 1}\n}', 'HistoryError: line 2: unmatched closing bracket'],

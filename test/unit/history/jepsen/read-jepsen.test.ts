@@ -64,7 +64,7 @@ describe('readJepsenText', () => {
       '0\t:invoke\t:read\tnil\nhello\n',
       'HistoryError: line 2: is not an operation; expected process, type, f, value and an optional error',
     ],
-    ['\n0\t:ok\t:read\t[1 2\n', 'HistoryError: line 2: unexpected end of file; expected "]"'],
+    ['\n0\t:ok\t:read\t[1 2\n', 'HistoryError: line 2: "[" is not closed before the end of the file'],
     ['\n0\t:info\t:read\t]\n', 'HistoryError: line 2: unmatched closing bracket'],
     ...['invoke', 'ok'].map((type) => [
       `0\t:${type}\t:read\t1\t2\t3\n`,
@@ -100,7 +100,7 @@ describe('readJepsenLog', () => {
   test('an operation that is cut off is an error, not a line of the log', async () => {
     const text = 'INFO  jepsen.util - 0\t:invoke\t:read\tnil\nINFO  jepsen.util - 0\t:ok\t:read\t[1';
     expect(await rejectionOf(read(readJepsenLog, text))).toBe(
-      'HistoryError: line 2: unexpected end of file; expected "]"',
+      'HistoryError: line 2: "[" is not closed before the end of the file',
     );
   });
 

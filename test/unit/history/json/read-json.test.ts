@@ -24,11 +24,14 @@ describe('readJson', () => {
   });
 
   test.each([
-    ['[{"a":1},\n{"b":', 'HistoryError: line 2: the file is truncated: the array is not closed'],
-    ['["a\n\n', 'HistoryError: line 3: the file is truncated: the array is not closed'],
+    [
+      '[{"a":1},\n{"b":',
+      'HistoryError: line 2: the operation that begins here is not closed, or the file is truncated',
+    ],
+    ['["a\n\n', 'HistoryError: line 1: the operation that begins here is not closed, or the file is truncated'],
     ['[{"a":1}]\n]', 'HistoryError: line 2: unexpected content after the array'],
     ['7', 'HistoryError: line 1: is neither a JSON array nor an object; expected "[" or "{"'],
-    ['{"a":1}\n{', 'HistoryError: line 2: the file is truncated: the object on line 2 is not closed'],
+    ['{"a":1}\n{', 'HistoryError: line 2: the operation that begins here is not closed, or the file is truncated'],
     ['[}', 'HistoryError: line 1: unmatched closing brace'],
   ])('%j is rejected', async (text, error) => {
     expect(await rejectionOf(read(text))).toBe(error);
