@@ -9,7 +9,7 @@ export default defineTest({
   },
   workload: defineWorkload({ add: ({ id }) => id, read: { access: 'read', weight: 0, final: true } }),
   guarantees: ({ invariant }) => [
-    ...workloads.convergent().guarantees,
+    ...workloads.convergent({ conflicts: 'unknown' }).guarantees,
     invariant('an acknowledged edit is applied once', ({ ok, final }) => {
       for (const { input } of ok('add')) {
         const copies = final('read').filter((item: number) => item === input).length;

@@ -12,7 +12,7 @@ export default defineTest({
     read: { access: 'read', weight: 0, final: true },
   }),
   guarantees: ({ invariant }) => [
-    ...workloads.convergent().guarantees,
+    ...workloads.convergent({ conflicts: 'unknown' }).guarantees,
     invariant('each shape has a position', ({ final }) => final('read').every((shape: object) => 'x' in shape)),
   ],
 });

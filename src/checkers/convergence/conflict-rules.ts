@@ -1,12 +1,12 @@
 // Each rule decides whether the updates of one key explain one final value. The rules for sets are in set-rules.ts.
 import { canonicalText } from '../../history/canonical.ts';
-import type { Invocation } from '../../history/history.ts';
 import { HistoryError, show } from '../../history/history-error.ts';
 import { type Sentence, sentence } from '../../history/text/sentence.ts';
 import { groupBy } from '../../support/group-by.ts';
 import type { Access } from '../core/operations/accesses.ts';
-import { acknowledgedAt } from '../core/operations/precedence.ts';
+import { acknowledgedAt, mayPrecede } from '../core/operations/precedence.ts';
 import { citeWhole } from './copies.ts';
+import type { Outranks, WriteOrder } from './write-order.ts';
 
 /** An update that may have taken effect before a final value was read. */
 export interface Update extends Pick<Access, 'operation' | 'value'> {
@@ -18,6 +18,8 @@ export interface Update extends Pick<Access, 'operation' | 'value'> {
 export interface Objection {
   readonly kind: 'unwritten-value' | 'lost-write' | 'replaced-value';
   readonly because: Sentence;
+  /** Set if the value may be right after all, depending on something that nobody has stated. */
+  readonly isOpen?: boolean;
 }
 
 /** @param updates in the order of their invocations */
@@ -28,23 +30,38 @@ export interface RegisterRule {
   readonly isInitial: (value: unknown) => boolean;
   /** Maps a value to the text by which it is compared. */
   readonly textOf: (value: unknown) => string;
-  /** Whether `later` must have a higher timestamp than `earlier`. */
-  readonly outranks: (later: Invocation, earlier: Invocation) => boolean;
+  readonly order: WriteOrder;
+  /** All successful reads of the key. */
+  readonly reads: readonly Access[];
 }
 
 /** The final value is that of a write which no due write outranks. O(writes × writes of that value). */
-export function registerRule({ isInitial, textOf, outranks }: RegisterRule): Rule {
+export function registerRule({ isInitial, textOf, order, reads }: RegisterRule): Rule {
   return (final, updates) => {
     const text = textOf(final);
     const due = updates.filter(({ isDue }) => isDue);
     const last = due.at(-1);
     if (isInitial(final) && last === undefined) return [];
-    const successorOf = (write: Update) => due.findLast(({ operation }) => outranks(operation, write.operation));
     const writes = updates.filter(({ value }) => textOf(value) === text);
-    if (writes.some((write) => successorOf(write) === undefined)) return [];
-    const write = writes.at(-1);
-    const successor = write && successorOf(write);
-    if (write !== undefined && successor !== undefined) return [replaced(write, successor)];
+    const [first, second] = writes;
+    // A read proves that its replica had a write only if nothing else can explain its result.
+    const sightings = (isInitial(final) ? [] : reads)
+      .filter(({ value, operation }) => textOf(value) === text && !(second && mayPrecede(second.operation, operation)))
+      .map(({ operation }) => operation);
+    const replacementUnder = (outranks: Outranks): Objection | undefined => {
+      let objection: Objection | undefined;
+      for (const write of writes) {
+        const seenBy = write === first ? sightings : [];
+        const successor = due.findLast(({ operation }) => outranks(operation, write.operation, seenBy));
+        if (successor === undefined) return undefined;
+        objection = replaced(write, successor);
+      }
+      return objection;
+    };
+    if (first !== undefined) {
+      const expected = replacementUnder(order.expected);
+      return expected === undefined ? [] : [replacementUnder(order.certain) ?? { ...expected, isOpen: true }];
+    }
     if (last !== undefined && (isInitial(final) || final === null))
       return [{ kind: 'lost-write', because: sentence`${last.operation} was acknowledged` }];
     return [unwritten(final)];

@@ -1,15 +1,12 @@
 import { canonicalText, identityOf } from '../../history/canonical.ts';
-import type { History, Invocation } from '../../history/history.ts';
-import { HistoryError } from '../../history/history-error.ts';
+import type { History } from '../../history/history.ts';
 import { cite, sentence } from '../../history/text/sentence.ts';
 import { isPair } from '../../history/text/values.ts';
 import { partitionPoint } from '../../support/binary-search.ts';
 import { groupBy } from '../../support/group-by.ts';
 import { checkOptions } from '../../support/unknown-name-error.ts';
-import { Cluster, serversInReach } from '../core/cluster/cluster.ts';
 import { readCore } from '../core/cluster/core.ts';
 import { finalInvocations, finalPhaseStart } from '../core/cluster/phases.ts';
-import { clientOf, readTopology } from '../core/cluster/topology.ts';
 import { Findings, isInvocation } from '../core/findings.ts';
 import type { Guarantee } from '../core/guarantee.ts';
 import {
@@ -22,7 +19,7 @@ import {
   withTransactions,
 } from '../core/operations/accesses.ts';
 import { initialValueOf, toInitialValues } from '../core/operations/initial-values.ts';
-import { acknowledgedAt, isAcknowledgedBefore } from '../core/operations/precedence.ts';
+import { acknowledgedAt } from '../core/operations/precedence.ts';
 import { isEmpty } from '../core/operations/signatures.ts';
 import { resultOf, withOtherType } from '../core/operations/values.ts';
 import { type Verdict, verdictOf, withAssumptions, withHints } from '../core/verdict.ts';
@@ -37,8 +34,9 @@ import {
   type Update,
 } from './conflict-rules.ts';
 import { type ConvergenceOptions, findFinalReads, replicaCopies } from './convergence.ts';
-import { citeWhole, type Copy, describeCopy, finalObservations, nodeOf } from './copies.ts';
+import { citeWhole, type Copy, describeCopy, finalObservations, nodeOf, survivesInCore } from './copies.ts';
 import { setRule } from './set-rules.ts';
+import { TIMESTAMPS, type WriteOrder, writeOrder, type WriteOrderOptions } from './write-order.ts';
 import { type WrittenValues, writtenValues } from './written-values.ts';
 
 export type ConflictRule =
@@ -48,11 +46,11 @@ const REGISTER_RULES: readonly ConflictRule[] = ['last-writer-wins', 'cache'];
 export const SET_RULES: readonly ConflictRule[] = ['add-wins', 'remove-wins', 'add-or-remove-wins'];
 export const CONFLICT_RULES: readonly ConflictRule[] = [...REGISTER_RULES, 'siblings', ...SET_RULES];
 
-export interface ConvergedValuesOptions extends Pick<ConvergenceOptions, 'settleMicros' | 'replicas' | 'normalize'> {
+export interface ConvergedValuesOptions extends Pick<ConvergenceOptions, 'settleMicros' | 'replicas' | 'normalize'>, WriteOrderOptions {
   /**
    * How the store resolves conflicting updates of a key:
    *
-   * - `last-writer-wins`: it keeps one write. See `clockErrorMicros` for which.
+   * - `last-writer-wins`: it keeps the write with the highest timestamp. See `timestamps`.
    * - `cache`: the same, but it may also lose the entry.
    * - `siblings`: it keeps each write until another write that has seen it replaces it. Reads return lists.
    * - `add-wins`, `remove-wins`, `add-or-remove-wins`: the key is a set, and reads return lists. The name says what
@@ -64,16 +62,6 @@ export interface ConvergedValuesOptions extends Pick<ConvergenceOptions, 'settle
    * `delete`, `cas` and `txn`; for a set, `read`, `get`, `add`, `remove` and `txn`.
    */
   readonly operations?: KeyOperations;
-  /**
-   * For `last-writer-wins` and `cache`: the largest difference between two clocks. A write can't win if it was
-   * acknowledged more than this long before another acknowledged write began. Default: no bound, so any write may win.
-   */
-  readonly clockErrorMicros?: number;
-  /**
-   * With `clockErrorMicros`: who assigns timestamps. A `server` does so at some point while the write runs. A `client`
-   * does so when it begins the write, and its own timestamps increase. Default: `server`.
-   */
-  readonly timestamps?: 'server' | 'client';
   /**
    * For `last-writer-wins` and `cache`: the value of every key before its first write, or an object that maps keys to
    * values. Default: any empty value, such as null, 0 or "".
@@ -91,8 +79,6 @@ export interface ConvergedValuesOptions extends Pick<ConvergenceOptions, 'settle
 const HINT_ON_TOMBSTONES =
   'if old values may come back by design, as when a store discards tombstones, use --allow-resurrection (`allowResurrection`)';
 const HINT_ON_INITIAL = 'if keys have a value before their first write, state it with --initial (`initial`)';
-const NOTE_ON_CLOCKS =
-  'converged-values lets any write win, so it notices a lost write only if its key has no other. Use many keys, or state `clockErrorMicros`';
 
 /** The options that only some rules use. */
 const RULES_OF_OPTION: Partial<Record<keyof ConvergedValuesOptions, readonly ConflictRule[]>> = {
@@ -109,7 +95,7 @@ const RULES_OF_OPTION: Partial<Record<keyof ConvergedValuesOptions, readonly Con
  * conflicts. It judges each final read, and each replica's final state if `replicas` is given. Use it together with
  * {@link convergence}, which checks that they all agree. Earlier reads may lag, but must return only what was written,
  * unless they are marked `isDegraded: true`. Vacuous unless a key with an acknowledged update was read at the end, and
- * some read returned data.
+ * some read returned data. Unknown if a value is right only with timestamps of a kind that the options don't state.
  *
  * @throws UnknownNameError for an unknown option or rule; TypeError for an option that the rule does not use. The check
  *   throws a HistoryError for an unknown operation, or for a positive `clockErrorMicros` on a history without times.
@@ -146,7 +132,6 @@ export function convergedValues(options: ConvergedValuesOptions): Guarantee {
       'replaced-value': 'After recovery, a key had a value that had been replaced or removed.',
     },
     check: (history) => check(history, options),
-    ...(REGISTER_RULES.includes(conflicts) && clockErrorMicros === undefined && { notes: () => [NOTE_ON_CLOCKS] }),
   };
 }
 
@@ -156,7 +141,7 @@ function validate(options: ConvergedValuesOptions): void {
     throw new TypeError(`convergedValues() needs "conflicts", the store's rule: one of ${CONFLICT_RULES.join(', ')}`);
   checkOptions('convergedValues', options, {
     conflicts: CONFLICT_RULES,
-    timestamps: ['server', 'client'],
+    timestamps: TIMESTAMPS,
     removals: Object.keys(operations?.writes ?? { remove: true }),
     operations: undefined,
     clockErrorMicros: undefined,
@@ -169,8 +154,8 @@ function validate(options: ConvergedValuesOptions): void {
   for (const [name, rules] of Object.entries(RULES_OF_OPTION))
     if (Reflect.get(options, name) !== undefined && !rules.includes(conflicts))
       throw new TypeError(`"${name}" has no effect with the rule ${conflicts}. It is for ${rules.join(', ')}.`);
-  if (timestamps !== undefined && clockErrorMicros === undefined)
-    throw new TypeError('"timestamps" has no effect without "clockErrorMicros"');
+  if ((timestamps === 'logical' || timestamps === 'arbitrary') && clockErrorMicros !== undefined)
+    throw new TypeError(`"clockErrorMicros" has no effect with ${timestamps} timestamps`);
   if (clockErrorMicros !== undefined && !(clockErrorMicros >= 0))
     throw new RangeError(`clockErrorMicros must be a non-negative number, got ${clockErrorMicros}`);
 }
@@ -190,13 +175,15 @@ function check(history: History, options: ConvergedValuesOptions): Verdict {
   const copies = [...final.copies, ...storedCopies(history, options, writesOf)].filter(
     ({ value }) => conflicts !== 'cache' || (value ?? null) !== null,
   );
-  const ruleFor = chooseRule(history, options);
+  const isRegister = REGISTER_RULES.includes(conflicts);
+  const order = writeOrder(history, isRegister ? options : { timestamps: 'arbitrary' });
   const isDurable = survivesInCore(history);
   const findings = new Findings();
   const writtenTo = writtenValuesByKey(writesOf, options);
   const tested = new Set<unknown>();
+  let doubt: string | undefined;
   for (const [key, own] of groupBy(copies, (copy) => identityOf(copy.key))) {
-    const rule = ruleFor(own[0]?.key, readsOf.get(key) ?? []);
+    const rule = ruleFor(own[0]?.key, readsOf.get(key) ?? [], order, options);
     const ofKey = lastInTransaction(writesOf.get(key) ?? [], SET_RULES.includes(conflicts));
     const written = writtenTo(own[0]?.key);
     const dueAt = ofKey.map(({ operation }) => (isDurable(operation) ? acknowledgedAt(operation) : Infinity));
@@ -218,11 +205,11 @@ function check(history: History, options: ConvergedValuesOptions): Verdict {
       );
       if (updates.some(({ isDue }) => isDue)) tested.add(key);
       const subject = copy.key === null ? sentence`The value` : sentence`Key ${cite.key(copy.key)}`;
-      for (const { kind, because } of rule(value, updates))
-        findings.add(
-          kind,
-          () => sentence`${subject} ended up wrong: ${describeCopy(copy, citeWhole)}, but ${because}.`,
-        );
+      for (const { kind, because, isOpen } of rule(value, updates)) {
+        const found = sentence`${describeCopy(copy, citeWhole)}, but ${because}`;
+        if (isOpen) doubt ??= `${found.message}. ${order.advice}`;
+        else findings.add(kind, () => sentence`${subject} ended up wrong: ${found}.`);
+      }
     }
   }
   const finalReads = new Set<unknown>(copies.map(({ source }) => source));
@@ -233,7 +220,6 @@ function check(history: History, options: ConvergedValuesOptions): Verdict {
   const compared = writes.flatMap(({ key, expected, operation }) =>
     expected !== undefined && operation.outcome === 'ok' ? [{ key, value: expected, operation }] : [],
   );
-  const isRegister = REGISTER_RULES.includes(conflicts);
   for (const { key, value = null, operation } of [...earlier, ...compared])
     for (const item of isRegister ? [value] : itemsIn(value)) {
       if (writtenTo(key).mayHold(item, acknowledgedAt(operation))) continue;
@@ -250,7 +236,9 @@ function check(history: History, options: ConvergedValuesOptions): Verdict {
       : hasData
         ? undefined
         : 'every read was empty';
-  const verdict = verdictOf(findings.all(), { finalValues: copies.length, updatedKeys: tested.size }, whyVacuous);
+  const exercised = { finalValues: copies.length, updatedKeys: tested.size };
+  if (doubt !== undefined && findings.counts.size === 0) return { verdict: 'unknown', exercised, reason: doubt };
+  const verdict = verdictOf(findings.all(), exercised, whyVacuous);
   const unread = [...writesOf].flatMap(([key, [first]]) => (tested.has(key) || !first ? [] : [cite.key(first.key)]));
   const hints = [
     ...final.hints,
@@ -258,6 +246,7 @@ function check(history: History, options: ConvergedValuesOptions): Verdict {
     ...(findings.has('unwritten-value') && isRegister && options.initial === undefined ? [HINT_ON_INITIAL] : []),
   ];
   return withAssumptions(withHints(verdict, hints), [
+    ...order.assumed,
     ...assumptionsOf(options, writes),
     ...(unread.length === 0 ? [] : [`no acknowledged update was checked for the keys ${cite.list(unread).message}`]),
   ]);
@@ -309,27 +298,22 @@ function storedCopies(
   return [...copies, ...missing.map((key) => ({ key, value: undefined, source }) satisfies Copy)];
 }
 
-/** Returns a function that builds the rule for a key from the reads of that key. */
-function chooseRule(
-  history: History,
-  options: ConvergedValuesOptions,
-): (key: unknown, reads: readonly Access[]) => Rule {
+/** Builds the rule for a key from the reads of that key. */
+function ruleFor(key: unknown, all: readonly Access[], order: WriteOrder, options: ConvergedValuesOptions): Rule {
   const { conflicts, allowResurrection = false } = options;
-  if (conflicts === 'siblings') return () => siblingRule(allowResurrection);
-  if (SET_RULES.includes(conflicts)) {
-    const winner = conflicts === 'add-wins' ? 'add' : conflicts === 'remove-wins' ? 'remove' : undefined;
-    return (_, reads) =>
-      setRule({ winner, isRemoval: (update) => isRemoval(update, options), reads, allowResurrection });
-  }
-  const outranks = timestampOrder(history, options);
-  return (key) => registerRule({ ...registerValues(key, options), outranks });
+  // A fallback says nothing about what a replica knows.
+  const reads = all.filter(({ operation }) => operation.completion?.['isDegraded'] !== true);
+  if (conflicts === 'siblings') return siblingRule(allowResurrection);
+  if (REGISTER_RULES.includes(conflicts)) return registerRule({ ...registerValues(key, options), order, reads });
+  const winner = conflicts === 'add-wins' ? 'add' : conflicts === 'remove-wins' ? 'remove' : undefined;
+  return setRule({ winner, isRemoval: (update) => isRemoval(update, options), reads, allowResurrection });
 }
 
 function isRemoval({ operation }: Pick<Access, 'operation'>, options: ConvergedValuesOptions): boolean {
   return SET_RULES.includes(options.conflicts) && (options.removals ?? ['remove']).includes(operation.invoke.f);
 }
 
-function registerValues(key: unknown, { initial, normalize }: ConvergedValuesOptions): Omit<RegisterRule, 'outranks'> {
+function registerValues(key: unknown, { initial, normalize }: ConvergedValuesOptions): Pick<RegisterRule, 'textOf' | 'isInitial'> {
   const textOf = (value: unknown): string => canonicalText(value === null || !normalize ? value : normalize(value));
   if (initial === undefined) return { textOf, isInitial: isEmpty };
   const first = textOf(initialValueOf(toInitialValues(initial), key));
@@ -353,49 +337,12 @@ function writtenValuesByKey(writesOf: ReadonlyMap<unknown, readonly Access[]>, o
   };
 }
 
-function timestampOrder(history: History, options: ConvergedValuesOptions): RegisterRule['outranks'] {
-  const { clockErrorMicros, timestamps } = options;
-  if (clockErrorMicros === undefined) return () => false;
-  if (clockErrorMicros > 0 && history.invocations.length > 0 && !history.hasTimes)
-    throw new HistoryError('the history has no times, so the clock error (`clockErrorMicros`) must be 0 or left out');
-  const clock = history.hasTimes ? 'time' : 'index';
-  const error = clockErrorMicros * 1000;
-  if (timestamps !== 'client')
-    return (later, earlier) =>
-      isAcknowledgedBefore(earlier, later) && resultOf(earlier)[clock] + error < later.invoke[clock];
-  const topology = readTopology(history);
-  const writerOf = ({ invoke: { process } }: Invocation) => (topology ? clientOf(topology, process) : process);
-  return (later, earlier) =>
-    earlier.invoke[clock] + (writerOf(later) === writerOf(earlier) ? 0 : error) < later.invoke[clock];
-}
-
-/**
- * Returns a predicate for whether a server that recovered has acknowledged an update. Any other server may have taken
- * the update with it. If the history doesn't record the `node`, all servers in the client's reach must have recovered.
- */
-function survivesInCore(history: History): (update: Invocation) => boolean {
-  const core = readCore(history);
-  if (core === undefined) return () => true;
-  const cluster = Cluster.of(history);
-  return (update) => {
-    const node = nodeOf(update);
-    if (typeof node === 'string') return core.has(node);
-    if (cluster === undefined) return false;
-    const { topology } = cluster;
-    const home = topology.homes[cluster.clientOf(update)] ?? '';
-    const reached = serversInReach(topology, cluster.statesDuring(update), home);
-    return reached.length > 0 && reached.every((server) => core.has(topology.servers[server]?.name ?? ''));
-  };
-}
-
-function assumptionsOf({ conflicts, clockErrorMicros }: ConvergedValuesOptions, writes: readonly Access[]) {
-  if (SET_RULES.includes(conflicts))
-    return writes.some(({ operation }) => operation.outcome === 'ok' && nodeOf(operation) === undefined)
-      ? ['a process that records no "node" always uses the same replica']
-      : [];
-  if (conflicts === 'siblings')
-    return writes.some((write) => write.operation.outcome === 'ok' && replacedBy(write) === undefined)
-      ? ['a write without "replaces" may have seen every write that began before it ended']
-      : [];
-  return clockErrorMicros === undefined ? ['any write may win, because no clock error is stated'] : [];
+function assumptionsOf({ conflicts, timestamps }: ConvergedValuesOptions, writes: readonly Access[]) {
+  const acknowledged = writes.filter(({ operation }) => operation.outcome === 'ok');
+  const usesReplicas = SET_RULES.includes(conflicts) || timestamps === 'logical';
+  if (usesReplicas && acknowledged.some(({ operation }) => nodeOf(operation) === undefined))
+    return ['a process that records no "node" always uses the same replica'];
+  if (conflicts === 'siblings' && acknowledged.some((write) => replacedBy(write) === undefined))
+    return ['a write without "replaces" may have seen every write that began before it ended'];
+  return [];
 }

@@ -4,6 +4,7 @@ import { stringifyJson } from '../../history/json/exact-json.ts';
 import type { Operation } from '../../history/operation.generated.ts';
 import { clipped } from '../../history/text/plain-text.ts';
 import { cite, sentence, type Sentence } from '../../history/text/sentence.ts';
+import { Cluster, serversInReach } from '../core/cluster/cluster.ts';
 import { readCore } from '../core/cluster/core.ts';
 import { Findings, isInvocation } from '../core/findings.ts';
 import type { Anomaly } from '../core/verdict.ts';
@@ -97,6 +98,25 @@ export function nodeOf({ invoke, completion }: Invocation): unknown {
 /** Identifies the replica that an operation used. Without a `node`, each process is taken to have its own. */
 export function replicaUsedBy(operation: Invocation): unknown {
   return nodeOf(operation) ?? [operation.invoke.process];
+}
+
+/**
+ * Returns a predicate for whether a server that recovered has acknowledged an update. Any other server may have taken
+ * the update with it. If the history doesn't record the `node`, all servers in the client's reach must have recovered.
+ */
+export function survivesInCore(history: History): (update: Invocation) => boolean {
+  const core = readCore(history);
+  if (core === undefined) return () => true;
+  const cluster = Cluster.of(history);
+  return (update) => {
+    const node = nodeOf(update);
+    if (typeof node === 'string') return core.has(node);
+    if (cluster === undefined) return false;
+    const { topology } = cluster;
+    const home = topology.homes[cluster.clientOf(update)] ?? '';
+    const reached = serversInReach(topology, cluster.statesDuring(update), home);
+    return reached.length > 0 && reached.every((server) => core.has(topology.servers[server]?.name ?? ''));
+  };
 }
 
 function isRead(source: Copy['source']): source is Invocation {

@@ -48,16 +48,24 @@ export function setRule(rule: SetRule): Rule {
     const replicas = new Map([...byReplica].map(([replica, local]) => [replica, replay(local, updates, rule)]));
     const overruled = new Set([...replicas.values()].flatMap((replica) => [...replica.overruled.keys()]));
     const candidates = own.filter((update) => !overruled.has(update));
-    const maySee = (candidate: Update, update: Update): boolean => {
-      const shownAt = replicas.get(replicaIdOf(candidate))?.lastShown.get(update) ?? -1;
-      return Math.max(startOf(update), shownAt) < acknowledgedAt(candidate.operation);
-    };
-    // If the other kind wins races, then each update of that kind must have been seen by a candidate.
-    const mustSee = winner === (isPresent ? 'remove' : 'add') ? opposed : [];
-    const unanswered =
-      candidates.length === 0
-        ? last
-        : mustSee.findLast((update) => candidates.findLast((candidate) => maySee(candidate, update)) === undefined);
+    /** Whether a candidate can have seen an update. One that its replica had acknowledged by `shownAt` has not. */
+    const isAnswered = (update: Update, shownAt: (replica: unknown) => number | undefined): boolean =>
+      candidates.findLast(
+        (one) => Math.max(startOf(update), shownAt(replicaIdOf(one)) ?? -1) < acknowledgedAt(one.operation),
+      ) !== undefined;
+    // If the other kind wins races, then each update of that kind must have been seen by a candidate. So must the one
+    // that a read showed, even if it is not known which one that was. The earliest is the easiest to have seen.
+    const findUnanswered = (): Update | undefined =>
+      opposed.findLast(
+        (update) =>
+          !isAnswered(update, (replica) => replicas.get(replica)?.lastShown.get(update)) ||
+          [...replicas].some(
+            ([at, { lastShownOrLater }]) =>
+              !isAnswered(update, (replica) => (replica === at ? lastShownOrLater.get(update) : undefined)),
+          ),
+      );
+    const losesRaces = winner === (isPresent ? 'remove' : 'add');
+    const unanswered = candidates.length === 0 ? last : losesRaces ? findUnanswered() : undefined;
     if (unanswered === undefined) return [];
     const element = cite.value(unanswered.value);
     const because = isPresent
@@ -94,7 +102,7 @@ function replicaIdOf({ operation }: Pick<Access, 'operation'>): unknown {
 
 /**
  * Replays one replica's updates and reads of an element. A read proves that the replica knows an update if no other
- * update can explain its result.
+ * update can explain its result. If several can, it proves what follows from each of them.
  *
  * @param updates the updates of the element at all replicas
  */
@@ -105,8 +113,12 @@ function replay(steps: readonly (Update | View)[], updates: readonly Update[], {
   const overruled = new Map<Update, number>();
   /** The start of the last read that showed an update's effect. The replica's earlier updates had not seen it. */
   const lastShown = new Map<Update, number>();
+  /** The same for reads that showed either this update or a later one of its kind. */
+  const lastShownOrLater = new Map<Update, number>();
   const additions = updates.filter((update) => !isRemoval(update)).reverse();
   const removals = updates.filter(isRemoval).reverse();
+  const firstUncertain = (kind: readonly Update[]): Update | undefined => kind.findLast(({ isDue }) => !isDue);
+  const uncertain = { addition: firstUncertain(additions), removal: firstUncertain(removals) };
   let firstAddition = Infinity;
   for (const step of steps.toSorted((a, b) => startOf(a) - startOf(b))) {
     const [start, end] = [startOf(step), acknowledgedAt(step.operation)];
@@ -114,8 +126,11 @@ function replay(steps: readonly (Update | View)[], updates: readonly Update[], {
     // An element that the replica may never have heard of is absent without a cause.
     if (isUpdate ? !step.isDue : !step.isPresent && firstAddition > start) continue;
     const isGone = (update: Update): boolean => (overruled.get(update) ?? Infinity) < start;
-    const cause = isUpdate ? step : soleCause(step.isPresent ? additions : removals, end, isGone);
+    const [cause, other] = isUpdate ? [step] : firstCauses(step.isPresent ? additions : removals, end, isGone);
     if (cause === undefined) continue;
+    // A store may lose an update that is not due, so a read that such an update may explain proves nothing.
+    const doubtful = uncertain[isRemoval(cause) ? 'removal' : 'addition'];
+    if (other !== undefined && doubtful !== undefined && startOf(doubtful) < end) continue;
     // An update that would lose a race shows in a read only if it has seen its rivals.
     const hasSeenRivals = isUpdate || (cause.isDue && winner === (isRemoval(cause) ? 'add' : 'remove'));
     for (const [update, since] of hasSeenRivals ? known : []) {
@@ -123,19 +138,19 @@ function replay(steps: readonly (Update | View)[], updates: readonly Update[], {
       known.delete(update);
       if (!overruled.has(update)) overruled.set(update, end);
     }
-    if (!isUpdate) lastShown.set(cause, start);
+    if (!isUpdate) (other === undefined ? lastShown : lastShownOrLater).set(cause, start);
     if (!isRemoval(cause)) firstAddition = Math.min(firstAddition, end);
-    known.set(cause, Math.min(end, known.get(cause) ?? Infinity));
+    if (other === undefined) known.set(cause, Math.min(end, known.get(cause) ?? Infinity));
   }
-  return { overruled, lastShown };
+  return { overruled, lastShown, lastShownOrLater };
 }
 
 /**
- * The only update that began before `end` and is not gone, if there is exactly one.
+ * The first two updates that began before `end` and are not gone.
  *
  * @param stack updates with the earliest on top; those that are gone are dropped from it
  */
-function soleCause(stack: Update[], end: number, isGone: (update: Update) => boolean): Update | undefined {
+function firstCauses(stack: Update[], end: number, isGone: (update: Update) => boolean): readonly Update[] {
   const earliest: Update[] = [];
   while (earliest.length < 2) {
     const update = stack.pop();
@@ -143,6 +158,5 @@ function soleCause(stack: Update[], end: number, isGone: (update: Update) => boo
     if (!isGone(update)) earliest.push(update);
   }
   stack.push(...earliest.toReversed());
-  const [cause, other] = earliest.filter((update) => startOf(update) < end);
-  return other === undefined ? cause : undefined;
+  return earliest.filter((update) => startOf(update) < end);
 }

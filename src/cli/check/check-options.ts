@@ -43,6 +43,7 @@ const OPTION_OF_FLAG: Readonly<Partial<Record<keyof CheckFlags, keyof WorkloadOp
   settle: 'settleMicros',
   conflicts: 'conflicts',
   clockError: 'clockErrorMicros',
+  timestamps: 'timestamps',
   allowResurrection: 'allowResurrection',
   max: 'max',
   ttl: 'ttlMillis',

@@ -37,6 +37,7 @@ export interface CheckFlags {
   readonly settle: number;
   readonly conflicts: string;
   readonly clockError: number;
+  readonly timestamps: string;
   readonly allowResurrection: boolean;
   readonly max: number;
   readonly permits: number;
@@ -182,12 +183,16 @@ export const CHECK_OPTIONS: Table<CheckFlags> = {
   conflicts: text(
     '--conflicts <rule>',
     "with --workload convergence: the store's rule, which decides the right final values: last-writer-wins, cache, siblings, " +
-      'add-wins, remove-wins, add-or-remove-wins or unknown (default: the weakest rule that fits the operations)',
+      'add-wins, remove-wins, add-or-remove-wins or unknown to check only that replicas agree (default: inferred from the operations)',
   ),
   clockError: value(
     '--clock-error <time>',
-    'with --conflicts last-writer-wins or cache: the largest difference between two clocks, such as 50ms or 0 (default: any write may win)',
+    'for last-writer-wins or cache: the largest difference between two clocks, such as 50ms or 0 (default: the result is unknown if it depends on that)',
     (flag, given) => (given === '0' ? 0 : parseDuration(flag, given) * MICROS_PER_MILLI),
+  ),
+  timestamps: text(
+    '--timestamps <source>',
+    "for last-writer-wins or cache: what orders writes: the clock of a server or client, logical (a counter), or arbitrary (any write may win)",
   ),
   allowResurrection: toggle(
     '--allow-resurrection',

@@ -7,6 +7,8 @@ import {
 } from '../../checkers/convergence/converged-values.ts';
 import { checkConvergence, convergence, type ConvergenceOptions } from '../../checkers/convergence/convergence.ts';
 import { describeDifference } from '../../checkers/convergence/copies.ts';
+import { checkTraces } from '../../checkers/convergence/traces.ts';
+import { TIMESTAMPS } from '../../checkers/convergence/write-order.ts';
 import type { Guarantee } from '../../checkers/core/guarantee.ts';
 import {
   entry,
@@ -20,12 +22,11 @@ import {
 import { isEmpty } from '../../checkers/core/operations/signatures.ts';
 import { validated } from '../../checkers/core/operations/validated.ts';
 import { microsOf } from '../../checkers/core/operations/values.ts';
-import { vacuousIf, withSecondary } from '../../checkers/core/untested.ts';
+import { withSecondary } from '../../checkers/core/untested.ts';
 import { type Verdict, withAssumptions, withHints } from '../../checkers/core/verdict.ts';
 import { canonicalText, compareCanonically, identityOf, isPlainObject } from '../../history/canonical.ts';
 import type { History } from '../../history/history.ts';
 import { HistoryError, show } from '../../history/history-error.ts';
-import type { Operation } from '../../history/operation.generated.ts';
 import { isSteps } from '../../history/text/operation-sentence.ts';
 import { isPair } from '../../history/text/values.ts';
 import { checkOptions } from '../../support/unknown-name-error.ts';
@@ -33,11 +34,12 @@ import type { Workload } from '../workload.ts';
 
 export interface ConvergentOptions<Rule = ConflictRule | 'unknown'> extends Pick<
   ConvergedValuesOptions,
-  'clockErrorMicros' | 'initial' | 'allowResurrection'
+  'clockErrorMicros' | 'timestamps' | 'initial' | 'allowResurrection'
 > {
   /**
    * The store's rule for conflicts, as in {@link convergedValues}, or `unknown` to check only that replicas agree.
-   * Default: `last-writer-wins` if the history is that of a register, `add-or-remove-wins` for a set, or else `unknown`.
+   * Default: `last-writer-wins` if the history is that of a register, and `add-or-remove-wins` for a set. Any other
+   * value passes only if it shows every update.
    */
   readonly conflicts?: Rule;
   /** Compares lists as sets, ignoring order and repetition. Lists nested inside a list stay ordered. By default, only the order of siblings and sets is ignored. */
@@ -52,13 +54,15 @@ export type ConvergentCalls<Rule> = [Rule] extends ['add-wins' | 'remove-wins' |
   : { write(value: number): unknown; read(): unknown };
 
 const READS: readonly string[] = ['read', 'get'];
+const OVERWRITES: readonly string[] = ['write', 'put', 'set', 'assign', 'store', 'save'];
+const INSERTIONS: readonly string[] = ['add', 'insert', 'append', 'push'];
 
 /** The number of elements that are added and removed repeatedly. It is small, so that updates race. */
 const CONTESTED = 8;
 
 /**
- * Checks that replicas of any value, such as a document or CRDT, agree in their final reads, and that they agree on a
- * right value if the meaning of the updates is known. `read` (or `get`) returns the whole value. Every other operation
+ * Checks that replicas of any value, such as a document or CRDT, agree in their final reads, and that the updates
+ * explain the value. `read` (or `get`) returns the whole value. Every other operation
  * counts as an update. The generator calls `write` with a number, or `add` and `remove` under a rule for sets.
  *
  * @example
@@ -78,6 +82,7 @@ export function convergent<const Rule extends ConflictRule | 'unknown' = 'unknow
   checkOptions('convergent', options, {
     conflicts: [...CONFLICT_RULES, 'unknown'],
     clockErrorMicros: undefined,
+    timestamps: TIMESTAMPS,
     initial: undefined,
     allowResurrection: undefined,
     unordered: undefined,
@@ -98,13 +103,7 @@ export function convergent<const Rule extends ConflictRule | 'unknown' = 'unknow
       return checkAgreement(history, isInferredSet ? { ...settings, normalize } : settings, isCache);
     },
   };
-  const values = valueGuarantee(options);
-  // Where the values can be checked, replicas that merely agree have shown nothing.
-  const whyUntested = (history: History): string | undefined => {
-    if (history.view(agreement.check).verdict !== 'holds') return undefined;
-    const verdict = history.view(values.check);
-    return verdict.verdict === 'vacuous' && verdict.reason !== NO_RULE ? verdict.reason : undefined;
-  };
+  const values = valueGuarantees(options);
   const write = { access: 'write' } as const;
   return {
     name: 'convergence',
@@ -113,7 +112,7 @@ export function convergent<const Rule extends ConflictRule | 'unknown' = 'unknow
       get: { access: 'read' },
       ...(isSet ? { add: write, remove: write } : { write }),
     },
-    guarantees: withSecondary([vacuousIf(agreement, whyUntested)], [values]).map((one) =>
+    guarantees: withSecondary([agreement], values).map((one) =>
       validated(one, { takesNothing: READS, returnsNothing: ['cas'] }),
     ),
     copies: {
@@ -166,8 +165,8 @@ function wholeValues(names: readonly string[]): Record<string, EntryAccessor> {
 
 /** Whether the history is taken for that of a set. Lists that grow by `append` have an order. */
 function looksLikeSet(history: History): boolean {
-  const { conflicts, isDoubtful } = history.view(impliedRule);
-  return conflicts === 'add-or-remove-wins' && !isDoubtful && history.view(classify).transactions.length === 0;
+  const { conflicts, isFitting } = history.view(impliedRule) ?? {};
+  return conflicts === 'add-or-remove-wins' && isFitting === true && history.view(classify).transactions.length === 0;
 }
 
 /** Without --independent, `[key, [value]]` would count as two siblings or elements that nobody wrote. */
@@ -223,18 +222,19 @@ function checkAgreement(history: History, settings: ConvergenceOptions, isCache:
 }
 
 const NO_RULE =
-  'the meaning of the updates is unknown, so replicas may have agreed on a wrong value. For a register or a set, state its rule with --conflicts (`conflicts`)';
-const DOUBTFUL_RULE =
-  'the updates do not explain the reads, so either the store is wrong or they edit a document. State the rule with --conflicts (`conflicts`), or "unknown" to check only that replicas agree';
+  "Whether that is right depends on what the updates mean. For a register or a set, state its rule with --conflicts (`conflicts`). To check only that replicas agree, add --conflicts unknown (`conflicts: 'unknown'`)";
 
 /** `converged-values` under the stated rule, or else under the one that each history implies. */
-function valueGuarantee({ conflicts: stated, unordered, ...options }: ConvergentOptions): Guarantee {
-  const rule = stated === 'unknown' ? undefined : stated;
-  const unused = (['clockErrorMicros', 'initial', 'allowResurrection'] as const).find(
-    (name) => options[name] !== undefined,
+function valueGuarantees({ conflicts: stated, unordered, ...options }: ConvergentOptions): readonly Guarantee[] {
+  const { settleMicros, initial, allowResurrection, clockErrorMicros, timestamps } = options;
+  // Options for timestamps imply the rule that has them.
+  const rule = stated ?? ((clockErrorMicros ?? timestamps) === undefined ? undefined : 'last-writer-wins');
+  const [unused] = Object.entries({ initial, allowResurrection, clockErrorMicros, timestamps }).filter(
+    ([, value]) => value !== undefined,
   );
-  if (rule === undefined && unused !== undefined)
-    throw new TypeError(`"${unused}" needs a rule for conflicts: use --conflicts (\`conflicts\`)`);
+  if ((rule === undefined || rule === 'unknown') && unused !== undefined)
+    throw new TypeError(`"${unused[0]}" needs a rule for conflicts: use --conflicts (\`conflicts\`)`);
+  if (rule === 'unknown') return [];
   const under = (conflicts: ConflictRule, operations?: KeyOperations): Guarantee => {
     const isRegister = conflicts === 'last-writer-wins' || conflicts === 'cache';
     return convergedValues({
@@ -244,26 +244,24 @@ function valueGuarantee({ conflicts: stated, unordered, ...options }: Convergent
       ...(unordered && isRegister && { normalize: withSets }),
     });
   };
-  const ruleOf = (history: History): ImpliedRule => (stated ? { conflicts: stated } : history.view(impliedRule));
-  return {
-    ...under(rule ?? 'last-writer-wins'),
-    promise:
-      "Reads return only written values, and after recovery, each key has a value that its updates explain under the store's rule for conflicts.",
-    notes(history) {
-      const { conflicts } = ruleOf(history);
-      return conflicts === 'unknown' ? [] : (under(conflicts).notes?.(history) ?? []);
-    },
-    check(history) {
-      const { conflicts, isDoubtful } = ruleOf(history);
-      if (conflicts === 'unknown') return { verdict: 'vacuous', exercised: {}, reason: NO_RULE };
-      const operations = operationsUnder(conflicts, history);
-      const verdict = under(conflicts, isDoubtful ? withoutReadsOf(isDoubtful, operations) : operations).check(history);
-      if (isDoubtful && verdict.verdict !== 'violated')
-        return { verdict: 'vacuous', exercised: {}, reason: DOUBTFUL_RULE };
+  function check(history: History): Verdict {
+    if (rule !== undefined && rule !== 'unknown') return under(rule, operationsUnder(rule, history)).check(history);
+    const { conflicts, isFitting } = history.view(impliedRule) ?? {};
+    if (conflicts !== undefined) {
+      const verdict = under(conflicts, operationsUnder(conflicts, history)).check(history);
       const guess = `the rule for conflicts is ${conflicts}. State another with --conflicts (\`conflicts\`), or "unknown" if the updates mean something else`;
-      return withAssumptions(verdict, stated === undefined ? [guess] : []);
-    },
-  };
+      if (isFitting || verdict.verdict !== 'violated') return withAssumptions(verdict, [guess]);
+    }
+    const { transactions, updates } = history.view(classify);
+    const operations = withTransactions(
+      { reads: wholeValues(READS), writes: wholeValues(updates) },
+      { names: transactions },
+    );
+    return checkTraces(history, { operations, settleMicros, storing: [...OVERWRITES, ...INSERTIONS], advice: NO_RULE });
+  }
+  const promise =
+    "Reads return only written values, and after recovery, each key has a value that its updates explain under the store's rule for conflicts.";
+  return [{ ...under(rule ?? 'last-writer-wins'), promise, check }];
 }
 
 function operationsUnder(conflicts: ConflictRule, history: History): KeyOperations {
@@ -271,59 +269,36 @@ function operationsUnder(conflicts: ConflictRule, history: History): KeyOperatio
   const reads = wholeValues(READS);
   if (SET_RULES.includes(conflicts))
     return withTransactions({ reads, writes: wholeValues(['add', 'remove']) }, { names, update: 'append' });
-  const writes = { ...wholeValues(['write', 'put']), delete: entry.deletion, cas: entry.cas };
+  const writes = { ...wholeValues(OVERWRITES), delete: entry.deletion, cas: entry.cas };
   return withTransactions({ reads, writes }, { names, update: 'w' });
 }
 
-function withoutReadsOf(isOmitted: (key: unknown) => boolean, operations: KeyOperations): KeyOperations {
-  const reads = Object.entries(operations.reads).map(([f, read]): [string, EntryAccessor] => [
-    f,
-    (...call) => [read(...call)].flat().filter(({ key }) => !isOmitted(key)),
-  ]);
-  return { ...operations, reads: Object.fromEntries(reads) };
-}
-
 interface ImpliedRule {
-  readonly conflicts: ConflictRule | 'unknown';
-  /** Set if the rule may be the wrong one for some keys. Their reads can then neither pass nor fail. */
-  readonly isDoubtful?: (key: unknown) => boolean;
+  readonly conflicts: ConflictRule;
+  /** Whether the values fit the rule too. If not, breaking it proves nothing: the updates may edit a document. */
+  readonly isFitting: boolean;
 }
 
-const UNKNOWN: ImpliedRule = { conflicts: 'unknown' };
-
-/**
- * The weakest rule for a register or a set, if the names of the updates are those of one, and the reads return the kind
- * of value that was written. If `write` takes a number and reads return a text, the store may be a broken register or a
- * correct document.
- */
-function impliedRule(history: History): ImpliedRule {
+/** The weakest rule for a register or a set, if the names of the updates are those of one. */
+function impliedRule(history: History): ImpliedRule | undefined {
   const { transactions, updates, readsWhole } = history.view(classify);
-  if (readsWhole && transactions.length > 0) return UNKNOWN;
+  if (readsWhole && transactions.length > 0) return undefined;
   const steps = history.of(...transactions).flatMap(({ invoke }) => microsOf(invoke).map(([f]) => f));
   const areAll = (names: readonly string[], step: string): boolean =>
     updates.every((f) => names.includes(f)) && steps.every((f) => f === 'r' || f === step);
-  const isSet = !areAll(['write', 'put', 'delete', 'cas'], 'w');
-  if (isSet && !areAll(['add', 'remove'], 'append')) return UNKNOWN;
-  // Arguments such as { key, value } or a position address a part of a document.
-  const addressesPart = ({ f, value = null }: Operation): boolean =>
-    f === 'cas' ? !isPair(value) : f === 'delete' ? value !== null : f !== 'write' && typeof value === 'object';
-  const hasParts = history.of(...updates).some(({ invoke }) => addressesPart(invoke));
-  if (hasParts && !isSet) return UNKNOWN;
+  const isSet = !areAll([...OVERWRITES, 'delete', 'cas'], 'w');
+  if (isSet && !areAll(['add', 'remove'], 'append')) return undefined;
+  const calls = history.of(...updates).map(({ invoke }) => invoke);
+  if (calls.some(({ f, value = null }) => (f === 'cas' ? !isPair(value) : f === 'delete' && value !== null)))
+    return undefined;
   const conflicts = isSet ? 'add-or-remove-wins' : 'last-writer-wins';
+  // An argument such as { key, value } may address a part of a document, or replace the element with the same id.
+  if (calls.some(({ f, value }) => f !== 'write' && f !== 'cas' && typeof value === 'object' && value !== null))
+    return { conflicts, isFitting: false };
   const { reads, writes } = readAccesses(history, operationsUnder(conflicts, history));
   const results = reads.filter(({ value }) => !isEmpty(value));
   const found = results.flatMap(({ value }): unknown[] => (!isSet ? [value] : Array.isArray(value) ? value : []));
-  if (hasParts) {
-    // Objects that are read back whole may be elements, but an addition may also replace the object with the same id.
-    const added = new Set(writes.map(({ value }) => canonicalText(value)));
-    if (results.length > 0 && !found.some((value) => added.has(canonicalText(value)))) return UNKNOWN;
-    const { verdict } = convergedValues({ conflicts, operations: operationsUnder(conflicts, history) }).check(history);
-    return verdict === 'violated' ? { conflicts, isDoubtful: () => true } : UNKNOWN;
-  }
   const typeOf = (value: unknown): string => (Array.isArray(value) ? 'list' : value === null ? 'null' : typeof value);
   const written = new Set(writes.map(({ value }) => typeOf(value)));
-  if (results.length === 0 || found.some((value) => written.has(typeOf(value)))) return { conflicts };
-  if (isSet || found.every((value) => typeof value === 'object')) return UNKNOWN;
-  const odd = new Set(results.map(({ key }) => identityOf(key)));
-  return { conflicts, isDoubtful: (key) => odd.has(identityOf(key)) };
+  return { conflicts, isFitting: results.length === 0 || found.some((value) => written.has(typeOf(value))) };
 }

@@ -72,11 +72,11 @@ export class DriverJournal {
   }
 
   /** Starts the history and its clock. */
-  open(topology: unknown, declarations: Declarations): void {
+  open(topology: unknown, declarations: Declarations, hasRemoteClocks = false): void {
     this.#originNanos = monotonicNanos();
     this.#lastOutput.endStartUp();
     this.#send({ type: 'origin', nanos: this.#originNanos });
-    this.record('nemesis', 'info', 'topology', topology, { declarations });
+    this.record('nemesis', 'info', 'topology', topology, { declarations, ...(hasRemoteClocks && { hasRemoteClocks }) });
     for (const record of this.#early.splice(0)) record();
   }
 

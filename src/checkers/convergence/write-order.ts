@@ -1,0 +1,144 @@
+// Which of two writes has the higher timestamp, under last-writer-wins. A history offers two kinds of evidence:
+//
+//   real time  One write began well after the other had ended. That binds clocks, but not counters.
+//   knowledge  A replica had the other write when it got this one. That binds counters, but not clocks that differ.
+//
+// A store that doesn't say which it uses passes if it respects real time, and fails if it contradicts both.
+import { identityOf } from '../../history/canonical.ts';
+import { faultIntervals } from '../../history/fault-intervals.ts';
+import type { History, Invocation } from '../../history/history.ts';
+import { HistoryError } from '../../history/history-error.ts';
+import { groupBy } from '../../support/group-by.ts';
+import { knownClockError } from '../core/cluster/clock-error.ts';
+import { clientOf, readTopology } from '../core/cluster/topology.ts';
+import { acknowledgedAt, isAcknowledgedBefore } from '../core/operations/precedence.ts';
+import { resultOf } from '../core/operations/values.ts';
+import { nodeOf, replicaUsedBy } from './copies.ts';
+
+export const TIMESTAMPS = ['server', 'client', 'logical', 'arbitrary'] as const;
+
+export interface WriteOrderOptions {
+  /**
+   * For `last-writer-wins` and `cache`: states that timestamps come from clocks, which differ by at most this much. A
+   * write can't win if it was acknowledged more than this long before another acknowledged write began. Default: in
+   * capcheck's own runs, what the faults did to the clocks. A recorded history is `unknown` if it depends on the bound.
+   */
+  readonly clockErrorMicros?: number;
+  /**
+   * For `last-writer-wins` and `cache`: where timestamps come from.
+   *
+   * - `server`: a server's clock, once, while the write runs.
+   * - `client`: the client's clock, when it begins the write. Its own timestamps increase.
+   * - `logical`: a Lamport clock or a version counter. A write beats those that its replica had seen.
+   * - `arbitrary`: any write may win.
+   *
+   * By default, a repeated request may get a new timestamp, and a history that only counters explain is `unknown`.
+   */
+  readonly timestamps?: (typeof TIMESTAMPS)[number];
+}
+
+/** Whether `later` must have a higher timestamp than `earlier`, whose value the reads `sightings` returned. */
+export type Outranks = (later: Invocation, earlier: Invocation, sightings: readonly Invocation[]) => boolean;
+
+export interface WriteOrder {
+  /** The order that a history must respect to pass. */
+  readonly expected: Outranks;
+  /** The part of it that holds in every store that fits the options. A history that contradicts it fails. */
+  readonly certain: Outranks;
+  /** What to state if a history does neither. */
+  readonly advice: string;
+  readonly assumed: readonly string[];
+}
+
+const NEVER: Outranks = () => false;
+
+const ADVICE_ON_COUNTERS =
+  "For Lamport clocks or version counters, add --timestamps logical (`timestamps: 'logical'`). If any write may win, add --timestamps arbitrary";
+
+/** Faults that can lose a request, but neither hold it back nor copy it. */
+const LOSSES = /^(.*partition|loss|lost-message|corruption|crash|.*power-loss)$/;
+
+export function writeOrder(history: History, { clockErrorMicros, timestamps }: WriteOrderOptions): WriteOrder {
+  if (timestamps === 'arbitrary') return { expected: NEVER, certain: NEVER, advice: '', assumed: [] };
+  if (Number(clockErrorMicros) > 0 && history.invocations.length > 0 && !history.hasTimes)
+    throw new HistoryError('the history has no times, so the clock error (`clockErrorMicros`) must be 0 or left out');
+  const topology = readTopology(history);
+  const clientIn = ({ invoke: { process } }: Invocation) => (topology ? clientOf(topology, process) : process);
+  const isStampedOnce = topology === undefined || timestamps === 'server' || timestamps === 'client';
+  const { usualNanos, mayRepeat } = isStampedOnce ? { usualNanos: 0, mayRepeat: () => false } : repeatsIn(history);
+  const follows = (later: Invocation, earlier: Invocation): boolean =>
+    isAcknowledgedBefore(earlier, later) && !mayRepeat(earlier);
+  const assumed = isStampedOnce ? [] : ['a write that ran during a fault may have been applied again later'];
+  if (timestamps === 'logical') {
+    const hadSeen = knowledgeOf(history, replicaUsedBy);
+    const outranks: Outranks = (later, earlier, reads) => follows(later, earlier) && hadSeen(later, earlier, reads);
+    return { expected: outranks, certain: outranks, advice: '', assumed };
+  }
+
+  const clock = history.hasTimes ? 'time' : 'index';
+  function byClocks(errorMicros: number): Outranks {
+    const error = errorMicros * 1000 + usualNanos;
+    if (timestamps !== 'client')
+      return (later, earlier) => follows(later, earlier) && resultOf(earlier)[clock] + error < later.invoke[clock];
+    return (later, earlier) =>
+      earlier.invoke[clock] + (clientIn(later) === clientIn(earlier) ? 0 : error) < later.invoke[clock];
+  }
+  const bound = clockErrorMicros ?? knownClockError(history);
+  if (bound === undefined) {
+    const advice = `Only wrong clocks can explain that. State how much two clocks may differ, as in --clock-error 0 (\`clockErrorMicros: 0\`). ${ADVICE_ON_COUNTERS}`;
+    return { expected: byClocks(0), certain: byClocks(Infinity), advice, assumed };
+  }
+  const expected = byClocks(bound);
+  if ((clockErrorMicros ?? timestamps) !== undefined) return { expected, certain: expected, advice: '', assumed };
+  // The counter may be the replica's or the client's, so both must have seen the write.
+  const hadSeen = knowledgeOf(history, (operation) => [nodeOf(operation), clientIn(operation)]);
+  return {
+    expected,
+    certain: (later, earlier, reads) =>
+      nodeOf(later) !== undefined && expected(later, earlier, reads) && hadSeen(later, earlier, reads),
+    advice: `The clocks of this run can't explain that. If timestamps come from clocks, it is a bug, which \`clockErrorMicros: ${Math.ceil(bound)}\` reports. ${ADVICE_ON_COUNTERS}`,
+    assumed,
+  };
+}
+
+/**
+ * A client's retry or the network's duplicate may reach a server after the write has been acknowledged, and get a new
+ * timestamp. Without faults, it is late by at most `usualNanos`, the time of the slowest request. A fault may hold it
+ * back for any time. A fault that only loses messages leaves a copy behind only if the client waited and tried again.
+ */
+function repeatsIn(history: History) {
+  const faults = history
+    .view(faultIntervals)
+    .filter(({ kind }) => !kind.includes('clock') && kind !== 'leap-second')
+    // This fault delivers a copy of any earlier message.
+    .map((fault) => (fault.kind === 'copied-message' ? { ...fault, fromNanos: 0 } : fault));
+  const faultsDuring = (operation: Invocation, afterNanos: number) =>
+    faults.filter(
+      ({ fromNanos, toNanos }) =>
+        fromNanos <= resultOf(operation).time + afterNanos && operation.invoke.time <= toNanos,
+    );
+  const nanosOf = (operation: Invocation): number => resultOf(operation).time - operation.invoke.time;
+  const usualNanos = history.invocations
+    .filter((operation) => operation.outcome === 'ok' && faultsDuring(operation, 0).length === 0)
+    .reduce((longest, operation) => Math.max(longest, nanosOf(operation)), 0);
+  const mayRepeat = (write: Invocation): boolean =>
+    faultsDuring(write, usualNanos).some(({ kind }) => !LOSSES.test(kind) || nanosOf(write) > usualNanos);
+  return { usualNanos, mayRepeat };
+}
+
+/** A write has seen another if, before it began, that one was acknowledged or read in the same place. */
+function knowledgeOf(history: History, placeOf: (operation: Invocation) => unknown): Outranks {
+  const idOf = (operation: Invocation): unknown => identityOf(placeOf(operation));
+  // A replica may show a value that is not on its disk yet, and forget it in a crash.
+  const upsets = history.view(faultIntervals).filter(({ kind }) => !kind.endsWith('partition'));
+  const isRemembered = (read: Invocation, write: Invocation): boolean =>
+    upsets.every(({ start }) => start.index < read.invoke.index || start.index > acknowledgedAt(write));
+  const byPlace = new WeakMap<object, ReadonlyMap<unknown, readonly Invocation[]>>();
+  return (later, earlier, sightings) => {
+    if (idOf(later) === idOf(earlier)) return true;
+    if (!byPlace.has(sightings)) byPlace.set(sightings, groupBy(sightings, idOf));
+    const local = byPlace.get(sightings)?.get(idOf(later));
+    const read = local?.findLast((one) => isAcknowledgedBefore(one, later));
+    return read !== undefined && isRemembered(read, later);
+  };
+}
