@@ -6,6 +6,7 @@ import { checkContent } from './check-content.ts';
 export const HOLDS = 0;
 export const VIOLATED = 1;
 export const VACUOUS = 2;
+export const UNKNOWN = 2;
 export const REFUSED = 254;
 
 /** A run of `capcheck check`, with its exit code and a part of its output. */

@@ -8,6 +8,7 @@ import {
   ELEMENT,
   historyOfCalls,
   laggingOutcomes,
+  logicalOutcomes,
   registerOutcomes,
   setOutcomes,
   siblingOutcomes,
@@ -67,6 +68,8 @@ function expectAgreement(options: ConvergedValuesOptions, draw: Draw, share = 1)
 describe.each(['last-writer-wins', 'cache'] as const)('%s agrees with brute force', (conflicts) => {
   test.each([
     {},
+    { timestamps: 'arbitrary' },
+    { timestamps: 'client' },
     { clockErrorMicros: 0 },
     { clockErrorMicros: 30 },
     { clockErrorMicros: 0, timestamps: 'client' },
@@ -74,11 +77,41 @@ describe.each(['last-writer-wins', 'cache'] as const)('%s agrees with brute forc
   ] satisfies Partial<ConvergedValuesOptions>[])('%j', (clocks: Partial<ConvergedValuesOptions>) => {
     expectAgreement({ ...clocks, conflicts }, (random) => {
       const calls = random.chance(70) ? drawWrites(random) : withRepeats(random, drawWrites(random));
-      const outcomes = registerOutcomes(calls, clocks.clockErrorMicros ?? Infinity, clocks.timestamps ?? 'server');
+      const stamper = clocks.timestamps === 'client' ? 'client' : 'server';
+      const outcomes = registerOutcomes(calls, clocks.clockErrorMicros ?? Infinity, stamper);
       if (conflicts === 'cache') outcomes.push(null);
       return [calls, [null, 1, 2, 3, 4, 5].map((final) => [final, outcomes.includes(final)])];
     });
   });
+});
+
+test('without a bound, a history passes exactly if right clocks explain it', () => {
+  const { check } = convergedValues({ conflicts: 'last-writer-wins' });
+  let undecided = 0;
+  for (const seed of seeds(HISTORIES)) {
+    const calls = drawWrites(new Random(seed));
+    const [exact, any] = [registerOutcomes(calls, 0, 'server'), registerOutcomes(calls, Infinity, 'server')];
+    for (const final of [null, 1, 2, 3, 4, 5]) {
+      const isUnknown = check(historyOfCalls(calls, final)).verdict === 'unknown';
+      expect(isUnknown, JSON.stringify({ final, calls })).toBe(any.includes(final) && !exact.includes(final));
+      if (isUnknown) undecided++;
+    }
+  }
+  expect(undecided).toBeGreaterThan(HISTORIES / 10);
+});
+
+test('logical timestamps agree with brute force', () => {
+  const draw: Draw = (random) => {
+    const fs = drawKinds(random, ['write', 'write', 'read'], 5);
+    const drawn = drawCalls(random, fs).map((call) =>
+      call.f === 'read' ? { ...call, value: random.pick([null, 1, 2]) } : call,
+    );
+    const calls = random.chance(70) ? drawn : withRepeats(random, drawn);
+    const outcomes = logicalOutcomes(calls);
+    return [calls, [null, 1, 2, 3, 4, 5].map((final) => [final, outcomes.includes(final)])];
+  };
+  // The check lets a write that timed out win, and draws nothing from a read that several writes explain.
+  expectAgreement({ conflicts: 'last-writer-wins', timestamps: 'logical' }, draw, 0.98);
 });
 
 test('earlier reads and cas agree with brute force', () => {
@@ -140,6 +173,6 @@ describe.each([
       return [calls, [true, false].map((isPresent) => [isPresent ? [ELEMENT] : [], outcomes.has(isPresent)])];
     };
   test('on updates alone', () => expectAgreement({ conflicts }, drawSet([])));
-  // The check draws nothing from a read that several updates explain, and lets a store lose what it never acknowledged.
+  // The check judges each read by itself, and lets a store lose what it never acknowledged.
   test('with earlier reads', () => expectAgreement({ conflicts }, drawSet(['read', 'read']), 0.8));
 });

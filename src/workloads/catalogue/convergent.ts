@@ -22,7 +22,7 @@ import {
 import { isEmpty } from '../../checkers/core/operations/signatures.ts';
 import { validated } from '../../checkers/core/operations/validated.ts';
 import { microsOf } from '../../checkers/core/operations/values.ts';
-import { withSecondary } from '../../checkers/core/untested.ts';
+import { required, withSecondary } from '../../checkers/core/untested.ts';
 import { type Verdict, withAssumptions, withHints } from '../../checkers/core/verdict.ts';
 import { canonicalText, compareCanonically, identityOf, isPlainObject } from '../../history/canonical.ts';
 import type { History } from '../../history/history.ts';
@@ -261,7 +261,8 @@ function valueGuarantees({ conflicts: stated, unordered, ...options }: Convergen
   }
   const promise =
     "Reads return only written values, and after recovery, each key has a value that its updates explain under the store's rule for conflicts.";
-  return [{ ...under(rule ?? 'last-writer-wins'), promise, check }];
+  // Replicas that merely agree have shown nothing.
+  return [required({ ...under(rule ?? 'last-writer-wins'), promise, check })];
 }
 
 function operationsUnder(conflicts: ConflictRule, history: History): KeyOperations {

@@ -76,6 +76,25 @@ export function registerOutcomes(calls: readonly Call[], error: number, timestam
     .map((order) => order.at(-1)?.value ?? null);
 }
 
+/** A write's timestamp exceeds those of the writes that its node had acknowledged or shown before it began. */
+export function logicalOutcomes(calls: readonly Call[]): unknown[] {
+  const precedes = (a: Call, b: Call): boolean => a.node === b.node && deadlineOf(a) < b.start;
+  const reads = calls.filter(({ f, value }) => f === 'read' && value !== null);
+  const isPossible = (order: readonly Call[]): boolean => {
+    const isBeatenAfter = (write: Call, event: Call): boolean =>
+      order.slice(0, order.indexOf(write) + 1).every((lower) => !precedes(event, lower));
+    const explains = (write: Call, read: Call): boolean =>
+      write.value === read.value && write.start < read.end && isBeatenAfter(write, read);
+    return (
+      order.every((write) => isBeatenAfter(write, write)) &&
+      reads.every((read) => order.some((write) => explains(write, read)))
+    );
+  };
+  return orders(calls)
+    .filter(isPossible)
+    .map((order) => order.at(-1)?.value ?? null);
+}
+
 /** With any clocks and any lag, a read or a cas finds a value that some earlier update stored, and any update may win. */
 export function laggingOutcomes(calls: readonly Call[]): unknown[] {
   const certain = calls.filter(({ type }) => type === 'ok');

@@ -1,6 +1,10 @@
 import {
+  type Anomaly,
   arrayOf,
   cite,
+  convergedValues,
+  type Entry,
+  fieldsOf,
   finalObservations,
   Findings,
   groupBy,
@@ -14,7 +18,7 @@ import {
   type Verdict,
   verdictOf,
 } from 'capcheck/unstable/checkers';
-import { readReports, type Report } from './location-history.ts';
+import { readReports } from './location-history.ts';
 
 /**
  * All regions must end up with each driver's latest location. The generic `convergence` would miss a location that
@@ -65,7 +69,9 @@ function checkLocationAgreement(history: History): Verdict {
     const listed = own.flatMap((shard) => shard.quarters.flatMap(({ drivers }) => drivers));
     return { name, sources: own.map(({ source }) => source), listed: groupBy(listed, ({ driver }) => driver) };
   });
-  for (const [driver, own] of reports ?? []) checkDriver(driver, own, indexes, findings);
+  const drivers = [...(reports?.keys() ?? [])];
+  const wrong = reports === undefined ? [] : findWrongLocations(history, indexes, drivers);
+  if (wrong.length === 0) for (const driver of drivers) compareIndexes(driver, indexes, findings);
   for (const { source, undelivered, unmoved } of reports === undefined ? [] : shards)
     if (undelivered + unmoved > 0)
       findings.add(
@@ -75,7 +81,7 @@ function checkLocationAgreement(history: History): Verdict {
       );
   const exercised = { indexes: indexes.length, quarters: quarters.length, drivers: reports?.size ?? 0 };
   const isIdle = exercised.indexes === 0 || exercised.quarters + exercised.drivers === 0;
-  return verdictOf(findings.all(), exercised, isIdle ? 'no index was reported, or no location' : undefined);
+  return verdictOf([...wrong, ...findings.all()], exercised, isIdle ? 'no index was reported, or no location' : undefined);
 }
 
 /** The union of a region's shards. */
@@ -85,9 +91,36 @@ interface Index {
   readonly listed: ReadonlyMap<string, readonly { readonly version: number }[]>;
 }
 
-function checkDriver(driver: string, reports: readonly Report[], indexes: readonly Index[], findings: Findings): void {
-  const last = reports.findLast(({ invocation }) => invocation.outcome === 'ok');
-  const possible = reports.filter(({ version }) => version >= (last?.version ?? -Infinity));
+/** A driver's versions grow with the time of the report, so the last writer wins. */
+function findWrongLocations(history: History, indexes: readonly Index[], drivers: readonly string[]): Anomaly[] {
+  const locate = (invoke: Operation): Entry => {
+    const { driver, version, at } = fieldsOf(invoke, '{ driver, version, at }');
+    return { key: driver, value: at === null ? null : version };
+  };
+  // The first shard of a region answers for the drivers that its whole index lacks.
+  const entries = (shard: Operation): readonly Entry[] => {
+    const index = indexes.find(({ sources }) => sources[0] === shard);
+    const absent = drivers.filter((driver) => index?.listed.has(driver) === false);
+    const listed = readFields(shard, SHARD).quarters.flatMap((quarter) => quarter.drivers);
+    return [
+      ...listed.map(({ driver, version }) => ({ key: driver, value: version })),
+      ...absent.map((key) => ({ key, value: undefined })),
+    ];
+  };
+  const verdict = convergedValues({
+    conflicts: 'last-writer-wins',
+    timestamps: 'client',
+    clockErrorMicros: 0,
+    operations: { reads: {}, writes: { locate }, ignore: history.invocations.map(({ invoke }) => invoke.f) },
+    replicas: { observation: 'shard', entries, allowMissing: true },
+  }).check(history);
+  return (verdict.verdict === 'violated' ? verdict.anomalies : []).map((anomaly) => ({
+    ...anomaly,
+    kind: anomaly.kind === 'lost-write' ? 'lost-location' : 'stale-location',
+  }));
+}
+
+function compareIndexes(driver: string, indexes: readonly Index[], findings: Findings): void {
   const versionsIn = ({ listed }: Index): readonly number[] => listed.get(driver)?.map(({ version }) => version) ?? [];
   const stateOf = (index: Index): Sentence => {
     const versions = versionsIn(index).join(' and ');
@@ -97,13 +130,7 @@ function checkDriver(driver: string, reports: readonly Report[], indexes: readon
   for (const index of indexes) {
     const [version, ...more] = versionsIn(index);
     const [first = index] = indexes;
-    const isCurrent = (report: Report): boolean => (report.place && report.version) === version;
-    if (last !== undefined && !possible.some(isCurrent))
-      findings.add(
-        version === undefined ? 'lost-location' : 'stale-location',
-        () => sentence`${last.invocation} was acknowledged, but ${stateOf(index)}.`,
-      );
-    else if (more.length > 0) findings.add('stale-location', () => sentence`After recovery, ${stateOf(index)}.`);
+    if (more.length > 0) findings.add('stale-location', () => sentence`After recovery, ${stateOf(index)}.`);
     else if (version !== versionsIn(first)[0])
       findings.add('diverged-indexes', () => sentence`After recovery, ${stateOf(first)}, but ${stateOf(index)}.`);
   }

@@ -78,10 +78,58 @@ describe('earlier reads', () => {
   });
 });
 
-test('a run notes that any write may win, unless clocks or the rule decide', () => {
-  const notesOf = (options: ConvergedValuesOptions) => convergedValues(options).notes?.(historyFrom([])) ?? [];
-  expect(notesOf(LAST)).toEqual([expect.stringContaining('Use many keys')]);
-  expect([...notesOf({ ...LAST, clockErrorMicros: 0 }), ...notesOf({ conflicts: 'add-wins' })]).toEqual([]);
+describe('the order of writes', () => {
+  const judge = (recording: Recording, options: Partial<ConvergedValuesOptions> = {}): string => {
+    const history = recording.heal().final().perform(2, 'read', null, 1).history();
+    return summaryOf(convergedValues({ ...LAST, ...options }).check(history));
+  };
+  const first = (recording = new Recording()): Recording => recording.perform(0, 'write', 1, 1, { node: 's1' });
+  const second = (recording: Recording, process = 0, node = 's1'): Recording =>
+    recording.wait(100).perform(process, 'write', 2, 2, { node });
+  const during = (kind: string, fields: object, act: (recording: Recording) => Recording): Recording =>
+    act(new Recording().perform(1, 'read', null).start(kind, 0, { targets: ['s3'], ...fields })).stop(kind, 0);
+  const REPLACED = 'violated replaced-value';
+
+  test('a write beats one that its client and its replica had seen', () => {
+    expect(judge(second(first()))).toBe(REPLACED);
+    expect(judge(second(first().perform(1, 'read', null, 1, { node: 's2' }), 1, 's2'))).toBe(REPLACED);
+  });
+
+  test('any other order depends on the kind of timestamps', () => {
+    const elsewhere = (): Recording => second(first(), 1, 's2');
+    expect(judge(elsewhere())).toBe('unknown');
+    expect(judge(elsewhere(), { timestamps: 'server' })).toBe(REPLACED);
+    expect(judge(elsewhere(), { clockErrorMicros: 1_000 })).toBe(REPLACED);
+    expect(judge(elsewhere(), { timestamps: 'logical' })).toBe('holds');
+  });
+
+  test('a replica may forget what it showed if it loses power', () => {
+    const shown = (): Recording => first().perform(2, 'read', null, 1, { node: 's2' });
+    const restarted = shown().start('power-loss', 0, { targets: ['s2'] }).stop('power-loss', 0);
+    expect(judge(second(shown(), 1, 's2'), { timestamps: 'logical' })).toBe(REPLACED);
+    expect(judge(second(restarted, 1, 's2'), { timestamps: 'logical' })).toBe('holds');
+  });
+
+  test('the faults of a run bound its clocks', () => {
+    expect(judge(second(during('clock-offset', { amount: -50_000 }, first)))).toBe(REPLACED);
+    expect(judge(second(during('clock-offset', { amount: -150_000 }, first)))).toBe('holds');
+    expect(judge(second(during('clock-offset', {}, first)))).toBe('unknown');
+  });
+
+  test('a run on other machines has no bound', () => {
+    const { operations } = second(first()).perform(2, 'read', null, 1).history();
+    expect(summary(LAST, operations)).toBe(REPLACED);
+    expect(summary(LAST, operations.with(0, { ...operations[0]!, hasRemoteClocks: true }))).toBe('unknown');
+  });
+
+  test('a duplicate or a retry may get a new timestamp', () => {
+    const retried = (recording: Recording): Recording =>
+      recording.invoke(0, 'write', 1).wait(500).complete(0, 'ok', 1, { node: 's1' });
+    expect(judge(second(during('duplication', {}, first)))).toBe('holds');
+    expect(judge(second(during('duplication', {}, first)), { timestamps: 'server' })).toBe(REPLACED);
+    expect(judge(second(during('loss', {}, retried)))).toBe('holds');
+    expect(judge(second(during('loss', {}, first)))).toBe(REPLACED);
+  });
 });
 
 describe('siblings', () => {
@@ -124,6 +172,16 @@ describe('sets', () => {
       'a removal that left the element in place had not seen it',
       ['add 1', '1: remove 1', '1: read → [1]', 'read final → []'],
       'violated lost-write',
+    ],
+    [
+      'nor had it seen both of two additions',
+      ['add 1', 'add 1', '1: remove 1', '1: read → [1]', 'read final → []'],
+      'violated lost-write',
+    ],
+    [
+      'two removals may each have seen one of them',
+      ['add 1', '3: add 1', '1: remove 1', '2: remove 1', '1: read → [1]', '2: read → [1]', 'read final → []'],
+      'holds',
     ],
     ['an element was only removed', ['add 1', 'remove 2', 'read final → [1,2]'], 'violated unwritten-value'],
   ])('%s', (_, lines, expected) => {
@@ -173,7 +231,7 @@ test.each<[object, string]>([
   [{}, 'needs "conflicts"'],
   [{ conflicts: 'lww' }, 'unknown conflicts'],
   [{ conflicts: 'siblings', clockErrorMicros: 1 }, 'has no effect with the rule siblings'],
-  [{ ...LAST, timestamps: 'client' }, 'has no effect without "clockErrorMicros"'],
+  [{ ...LAST, timestamps: 'logical', clockErrorMicros: 0 }, 'has no effect with logical timestamps'],
   [{ ...LAST, clockErrorMicros: -1 }, 'non-negative'],
   [{ conflicts: 'add-wins', removals: ['drop'] }, 'unknown removals'],
 ])('the options %j are refused', (options, message) => {

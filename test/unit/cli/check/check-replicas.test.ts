@@ -1,11 +1,11 @@
 import { describe } from 'vitest';
 import { calls, concurrently } from '../../../helpers/calls.ts';
-import { type Case, HOLDS, REFUSED, testCases, VACUOUS, VIOLATED } from '../../../helpers/check-cases.ts';
+import { type Case, HOLDS, REFUSED, testCases, UNKNOWN, VACUOUS, VIOLATED } from '../../../helpers/check-cases.ts';
 
 describe('convergence', () => {
   const edits = ["insert {'at':0,'text':'a'}", '1: remove 3'];
   const finals = (a: string, b: string): string[] => [`read final → ${a}`, `1: read final → ${b}`];
-  const convergence = '--workload convergence';
+  const convergence = '--workload convergence --conflicts unknown';
   const additions = ['add 1', '3: add 2 times out'];
   const timed = calls('write 1', 'read → 0', '1: read → 1', '2: read → 1').map((one, i) => ({ ...one, time: i * 1e9 }));
   testCases([
@@ -139,7 +139,7 @@ describe('every final read counts', () => {
     ],
     [
       'a transaction changes the whole value',
-      convergence,
+      `${convergence} --conflicts unknown`,
       calls('read final → 1', "txn [['r','j',1],['w','k',2]]", '1: read final → 2', 'read final → 2'),
       HOLDS,
       'convergence: holds',
@@ -163,7 +163,7 @@ describe('converged values', () => {
     ['nobody wrote the value', convergence, ending('2', 'write 1'), VIOLATED, 'unwritten-value'],
     ['a set loses an element', convergence, ending('[1]', 'add 1', 'add 2'), VIOLATED, 'lost-write'],
     ['a right value is read only once', convergence, calls('write 1', 'read final → 1'), VACUOUS, 'two final reads'],
-    ['a text, or a wrong number', convergence, ending("'12'", 'write 1', 'write 2'), VACUOUS, 'rule with --conflicts'],
+    ['a text, or a wrong number', convergence, ending("'12'", 'write 1', 'write 2'), UNKNOWN, 'rule with --conflicts'],
     [
       'writes edit a text',
       `${convergence} --conflicts unknown`,
@@ -176,7 +176,7 @@ describe('converged values', () => {
       convergence,
       ending('[1,2]', 'write 1', 'write 2'),
       HOLDS,
-      'meaning of the updates is unknown',
+      'converged-values: holds',
     ],
     [
       'one key is odd, and another is lost',
@@ -195,7 +195,7 @@ describe('converged values', () => {
       'an object is lost, or replaced',
       convergence,
       ending("[{'id':1,'n':2}]", "add {'id':1,'n':1}", "add {'id':1,'n':2}"),
-      VACUOUS,
+      UNKNOWN,
       'rule with --conflicts',
     ],
     [
@@ -247,14 +247,14 @@ describe('converged values', () => {
       convergence,
       ending('3', 'add 1', 'add 2'),
       HOLDS,
-      'meaning of the updates is unknown',
+      'converged-values: holds',
     ],
     [
       'puts edit a map',
       convergence,
       ending("{'a':1}", "put {'key':'a','value':1}"),
       HOLDS,
-      'meaning of the updates is unknown',
+      'converged-values: holds',
     ],
     [
       'writes are summed',
@@ -263,7 +263,26 @@ describe('converged values', () => {
       HOLDS,
       'convergence: holds',
     ],
-    ['any write may win', convergence, ending('1', 'write 1', 'write 2'), HOLDS, 'converged-values: holds'],
+    ['the last write stays', convergence, ending('2', 'write 1', 'write 2'), HOLDS, 'converged-values: holds'],
+    ['the first write stays', convergence, ending('1', 'write 1', 'write 2'), UNKNOWN, /--clock-error 0.*--timestamps arbitrary/],
+    ['any write may win', `${convergence} --timestamps arbitrary`, ending('1', 'write 1', 'write 2'), HOLDS, 'converged-values: holds'],
+    ['a counter ignores a write', `${convergence} --timestamps logical`, ending('1', 'write 1', 'write 2'), VIOLATED, 'replaced-value'],
+    ['an attempt is applied late', `${convergence} --clock-error 0`, ending('1', '2: write 1 times out', 'write 1', 'write 2'), HOLDS, 'converged-values: holds'],
+    ['a write is called set', convergence, ending('999', 'set 1', 'set 2'), VIOLATED, 'unwritten-value'],
+    ['insertions are all lost', convergence, ending('[]', 'insert 1', 'insert 2'), VIOLATED, 'lost-write'],
+    ['insertions are all kept', convergence, ending('[2,1]', 'insert 1', 'insert 2'), HOLDS, 'converged-values: holds'],
+    ['an update of any name is lost', convergence, ending('[1]', 'tag 1', 'tag 2'), UNKNOWN, '--conflicts unknown'],
+    ['one of two equal updates is lost', convergence, ending('[1]', 'push 1', 'push 1'), UNKNOWN, 'does not show the effect'],
+    ['an update is applied twice', convergence, ending('[1,1]', 'push 1'), UNKNOWN, 'no update accounts for 1'],
+    ['an earlier read has a stranger', convergence, ending('[1]', 'tag 1', 'read → [9]'), UNKNOWN, 'no update accounts for 9'],
+    ['an update that timed out is missing', convergence, ending('[1]', 'tag 1', '2: tag 2 times out'), HOLDS, 'converged-values: holds'],
+    ['a removal seems to add', convergence, ending('[1,2]', 'tag 1', 'untag 2'), UNKNOWN, 'may undo another'],
+    ['a counter loses an addition', convergence, ending('2', 'add 1', 'add 2'), UNKNOWN, '--conflicts unknown'],
+    ['a text has every insertion', convergence, ending("'ba'", "insert {'at':0,'text':'a'}", "insert {'at':0,'text':'b'}"), HOLDS, 'converged-values: holds'],
+    ['a wrapped value is kept', convergence, ending("{'value':1}", 'write 1'), HOLDS, 'converged-values: holds'],
+    ['a wrapped value is lost', convergence, calls('write @x 1', 'write @y 2', ...['0', '1'].flatMap((p) => [`${p}: read final @x → {'value':1}`, `${p}: read final @y → {'value':null}`])), VIOLATED, 'lost-write: Key y'],
+    ['the last object stays', convergence, ending("{'n':2}", "put {'n':1}", "put {'n':2}"), HOLDS, 'converged-values: holds'],
+    ['the first object stays', convergence, ending("{'n':1}", "put {'n':1}", "put {'n':2}"), UNKNOWN, '--clock-error 0'],
     [
       'clocks are exact',
       `${convergence} --conflicts last-writer-wins --clock-error 0`,
@@ -293,8 +312,8 @@ describe('converged values', () => {
       /unknown operation "write".*--rename or --only/,
     ],
     [
-      'a clock error needs a rule',
-      `${convergence} --clock-error 0`,
+      'an initial value needs a rule',
+      `${convergence} --initial 0`,
       ending('1', 'write 1'),
       REFUSED,
       'use --conflicts',
