@@ -174,5 +174,5 @@ describe.each([
     };
   test('on updates alone', () => expectAgreement({ conflicts }, drawSet([])));
   // The check judges each read by itself, and lets a store lose what it never acknowledged.
-  test('with earlier reads', () => expectAgreement({ conflicts }, drawSet(['read', 'read']), 0.8));
+  test('with earlier reads', () => expectAgreement({ conflicts }, drawSet(['read', 'read']), 0.85));
 });

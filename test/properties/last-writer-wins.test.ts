@@ -28,7 +28,7 @@ test.each<RegisterDesign>([
   { stamps: 'hybrid', declared: LOGICAL },
   { stamps: 'client-wall' },
   { stamps: 'version', declared: LOGICAL },
-  { stamps: 'lamport', declared: LOGICAL },
+  { stamps: 'lamport', hedges: true, declared: LOGICAL },
   { stamps: 'client-lamport', declared: { timestamps: 'arbitrary' } },
 ])('a correct store passes: %j', (design) => {
   const runs = [...verdictsOf(design, scaled(100))];

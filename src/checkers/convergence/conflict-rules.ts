@@ -48,20 +48,18 @@ export function registerRule({ isInitial, textOf, order, reads }: RegisterRule):
     const sightings = (isInitial(final) ? [] : reads)
       .filter(({ value, operation }) => textOf(value) === text && !(second && mayPrecede(second.operation, operation)))
       .map(({ operation }) => operation);
-    const replacementUnder = (outranks: Outranks): Objection | undefined => {
-      let objection: Objection | undefined;
-      for (const write of writes) {
-        const seenBy = write === first ? sightings : [];
-        const successor = due.findLast(({ operation }) => outranks(operation, write.operation, seenBy));
-        if (successor === undefined) return undefined;
-        objection = replaced(write, successor);
-      }
-      return objection;
-    };
-    if (first !== undefined) {
-      const expected = replacementUnder(order.expected);
-      return expected === undefined ? [] : [replacementUnder(order.certain) ?? { ...expected, isOpen: true }];
+    const successorOf = (write: Update, outranks: Outranks): Update | undefined =>
+      due.findLast(({ operation }) => outranks(operation, write.operation, write === first ? sightings : []));
+    const mayWin = (outranks: Outranks): Update | undefined =>
+      writes.findLast((write) => successorOf(write, outranks) === undefined);
+    if (mayWin(order.expected) !== undefined) return [];
+    const doubtful = mayWin(order.certain);
+    if (doubtful !== undefined) {
+      const because = sentence`${successorOf(doubtful, order.expected)!.operation} came after ${doubtful.operation}`;
+      return [{ kind: 'replaced-value', because, isOpen: true }];
     }
+    const write = writes.at(-1);
+    if (write !== undefined) return [replaced(write, successorOf(write, order.certain)!)];
     if (last !== undefined && (isInitial(final) || final === null))
       return [{ kind: 'lost-write', because: sentence`${last.operation} was acknowledged` }];
     return [unwritten(final)];

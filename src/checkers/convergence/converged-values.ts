@@ -46,7 +46,8 @@ const REGISTER_RULES: readonly ConflictRule[] = ['last-writer-wins', 'cache'];
 export const SET_RULES: readonly ConflictRule[] = ['add-wins', 'remove-wins', 'add-or-remove-wins'];
 export const CONFLICT_RULES: readonly ConflictRule[] = [...REGISTER_RULES, 'siblings', ...SET_RULES];
 
-export interface ConvergedValuesOptions extends Pick<ConvergenceOptions, 'settleMicros' | 'replicas' | 'normalize'>, WriteOrderOptions {
+export interface ConvergedValuesOptions
+  extends Pick<ConvergenceOptions, 'settleMicros' | 'replicas' | 'normalize'>, WriteOrderOptions {
   /**
    * How the store resolves conflicting updates of a key:
    *
@@ -313,7 +314,10 @@ function isRemoval({ operation }: Pick<Access, 'operation'>, options: ConvergedV
   return SET_RULES.includes(options.conflicts) && (options.removals ?? ['remove']).includes(operation.invoke.f);
 }
 
-function registerValues(key: unknown, { initial, normalize }: ConvergedValuesOptions): Pick<RegisterRule, 'textOf' | 'isInitial'> {
+function registerValues(
+  key: unknown,
+  { initial, normalize }: ConvergedValuesOptions,
+): Pick<RegisterRule, 'textOf' | 'isInitial'> {
   const textOf = (value: unknown): string => canonicalText(value === null || !normalize ? value : normalize(value));
   if (initial === undefined) return { textOf, isInitial: isEmpty };
   const first = textOf(initialValueOf(toInitialValues(initial), key));

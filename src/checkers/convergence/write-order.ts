@@ -58,16 +58,20 @@ const ADVICE_ON_COUNTERS =
 /** Faults that can lose a request, but neither hold it back nor copy it. */
 const LOSSES = /^(.*partition|loss|lost-message|corruption|crash|.*power-loss)$/;
 
+/** Without faults, a copy of a request takes at most this many times as long as the slowest answered request. */
+const TAIL_FACTOR = 3;
+
 export function writeOrder(history: History, { clockErrorMicros, timestamps }: WriteOrderOptions): WriteOrder {
   if (timestamps === 'arbitrary') return { expected: NEVER, certain: NEVER, advice: '', assumed: [] };
   if (Number(clockErrorMicros) > 0 && history.invocations.length > 0 && !history.hasTimes)
     throw new HistoryError('the history has no times, so the clock error (`clockErrorMicros`) must be 0 or left out');
+  const clock = history.hasTimes ? 'time' : 'index';
   const topology = readTopology(history);
   const clientIn = ({ invoke: { process } }: Invocation) => (topology ? clientOf(topology, process) : process);
   const isStampedOnce = topology === undefined || timestamps === 'server' || timestamps === 'client';
-  const { usualNanos, mayRepeat } = isStampedOnce ? { usualNanos: 0, mayRepeat: () => false } : repeatsIn(history);
-  const follows = (later: Invocation, earlier: Invocation): boolean =>
-    isAcknowledgedBefore(earlier, later) && !mayRepeat(earlier);
+  const lastStampOf = isStampedOnce ? (write: Invocation) => resultOf(write)[clock] : lastCopies(history);
+  const follows = (later: Invocation, earlier: Invocation, errorMicros = 0): boolean =>
+    isAcknowledgedBefore(earlier, later) && lastStampOf(earlier) + errorMicros * 1000 <= later.invoke[clock];
   const assumed = isStampedOnce ? [] : ['a write that ran during a fault may have been applied again later'];
   if (timestamps === 'logical') {
     const hadSeen = knowledgeOf(history, replicaUsedBy);
@@ -75,13 +79,10 @@ export function writeOrder(history: History, { clockErrorMicros, timestamps }: W
     return { expected: outranks, certain: outranks, advice: '', assumed };
   }
 
-  const clock = history.hasTimes ? 'time' : 'index';
   function byClocks(errorMicros: number): Outranks {
-    const error = errorMicros * 1000 + usualNanos;
-    if (timestamps !== 'client')
-      return (later, earlier) => follows(later, earlier) && resultOf(earlier)[clock] + error < later.invoke[clock];
+    if (timestamps !== 'client') return (later, earlier) => follows(later, earlier, errorMicros);
     return (later, earlier) =>
-      earlier.invoke[clock] + (clientIn(later) === clientIn(earlier) ? 0 : error) < later.invoke[clock];
+      earlier.invoke[clock] + (clientIn(later) === clientIn(earlier) ? 0 : errorMicros * 1000) < later.invoke[clock];
   }
   const bound = clockErrorMicros ?? knownClockError(history);
   if (bound === undefined) {
@@ -96,34 +97,36 @@ export function writeOrder(history: History, { clockErrorMicros, timestamps }: W
     expected,
     certain: (later, earlier, reads) =>
       nodeOf(later) !== undefined && expected(later, earlier, reads) && hadSeen(later, earlier, reads),
-    advice: `The clocks of this run can't explain that. If timestamps come from clocks, it is a bug, which \`clockErrorMicros: ${Math.ceil(bound)}\` reports. ${ADVICE_ON_COUNTERS}`,
+    advice: `The clocks of this run can't explain that. If timestamps come from clocks, it is a bug: state their bound with --clock-error (\`clockErrorMicros\`) to have it reported. ${ADVICE_ON_COUNTERS}`,
     assumed,
   };
 }
 
 /**
- * A client's retry or the network's duplicate may reach a server after the write has been acknowledged, and get a new
- * timestamp. Without faults, it is late by at most `usualNanos`, the time of the slowest request. A fault may hold it
- * back for any time. A fault that only loses messages leaves a copy behind only if the client waited and tried again.
+ * Returns a function for the latest time at which a write can get a timestamp in one of capcheck's own runs. A client's
+ * retry or the network's duplicate may reach a server after the write has been acknowledged. A fault may hold that copy
+ * back for any time. One that only loses messages leaves a copy behind only if the client waited and tried again.
  */
-function repeatsIn(history: History) {
+function lastCopies(history: History): (write: Invocation) => number {
   const faults = history
     .view(faultIntervals)
     .filter(({ kind }) => !kind.includes('clock') && kind !== 'leap-second')
-    // This fault delivers a copy of any earlier message.
-    .map((fault) => (fault.kind === 'copied-message' ? { ...fault, fromNanos: 0 } : fault));
-  const faultsDuring = (operation: Invocation, afterNanos: number) =>
-    faults.filter(
-      ({ fromNanos, toNanos }) =>
-        fromNanos <= resultOf(operation).time + afterNanos && operation.invoke.time <= toNanos,
-    );
+    // `copied-message` delivers a copy of any earlier message.
+    .map(({ kind, fromNanos, toNanos }) => ({ kind, from: kind === 'copied-message' ? 0 : fromNanos, to: toNanos }));
+  const heal = history.nemesis().find(({ f }) => f === 'heal');
+  if (heal !== undefined && Reflect.get(Object(heal.value), 'hadPriorities') === true)
+    faults.push({ kind: 'priorities', from: 0, to: heal.time });
+  const faultsDuring = ({ invoke }: Invocation, end: number) =>
+    faults.filter(({ from, to }) => from <= end && invoke.time <= to);
   const nanosOf = (operation: Invocation): number => resultOf(operation).time - operation.invoke.time;
-  const usualNanos = history.invocations
-    .filter((operation) => operation.outcome === 'ok' && faultsDuring(operation, 0).length === 0)
-    .reduce((longest, operation) => Math.max(longest, nanosOf(operation)), 0);
-  const mayRepeat = (write: Invocation): boolean =>
-    faultsDuring(write, usualNanos).some(({ kind }) => !LOSSES.test(kind) || nanosOf(write) > usualNanos);
-  return { usualNanos, mayRepeat };
+  const slowest = history.invocations
+    .filter((request) => request.outcome === 'ok' && faultsDuring(request, resultOf(request).time).length === 0)
+    .reduce((longest, request) => Math.max(longest, nanosOf(request)), 0);
+  return (write) => {
+    const usual = resultOf(write).time + TAIL_FACTOR * slowest;
+    const mayBeHeld = faultsDuring(write, usual).some(({ kind }) => !LOSSES.test(kind) || nanosOf(write) > slowest);
+    return mayBeHeld ? Infinity : usual;
+  };
 }
 
 /** A write has seen another if, before it began, that one was acknowledged or read in the same place. */

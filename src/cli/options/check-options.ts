@@ -192,7 +192,7 @@ export const CHECK_OPTIONS: Table<CheckFlags> = {
   ),
   timestamps: text(
     '--timestamps <source>',
-    "for last-writer-wins or cache: what orders writes: the clock of a server or client, logical (a counter), or arbitrary (any write may win)",
+    'for last-writer-wins or cache: what orders writes: the clock of a server or client, logical (a counter), or arbitrary (any write may win)',
   ),
   allowResurrection: toggle(
     '--allow-resurrection',

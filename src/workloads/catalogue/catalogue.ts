@@ -97,7 +97,16 @@ export const CATALOGUE: readonly CatalogueEntry[] = [
   { name: 'pn-counter', ...KEYED, create: () => counter({ eventual: true, decrements: true }) },
   {
     name: 'convergence',
-    options: ['fs', 'unordered', 'settleMicros', 'conflicts', 'clockErrorMicros', 'timestamps', 'initial', 'allowResurrection'],
+    options: [
+      'fs',
+      'unordered',
+      'settleMicros',
+      'conflicts',
+      'clockErrorMicros',
+      'timestamps',
+      'initial',
+      'allowResurrection',
+    ],
     create: convergent,
     hasKeys: true,
     accepts: () => true,

@@ -38,7 +38,12 @@ export const ITEM_OPERATIONS: KeyOperations = {
  */
 export function lastWriterWins({ clockErrorMicros }: { readonly clockErrorMicros: number }): Guarantee {
   const within = (micros: number): Guarantee =>
-    convergedValues({ conflicts: 'last-writer-wins', operations: ITEM_OPERATIONS, clockErrorMicros: micros, timestamps: 'server' });
+    convergedValues({
+      conflicts: 'last-writer-wins',
+      operations: ITEM_OPERATIONS,
+      clockErrorMicros: micros,
+      timestamps: 'server',
+    });
   return {
     ...within(clockErrorMicros),
     check(history) {

@@ -81,7 +81,11 @@ function checkLocationAgreement(history: History): Verdict {
       );
   const exercised = { indexes: indexes.length, quarters: quarters.length, drivers: reports?.size ?? 0 };
   const isIdle = exercised.indexes === 0 || exercised.quarters + exercised.drivers === 0;
-  return verdictOf([...wrong, ...findings.all()], exercised, isIdle ? 'no index was reported, or no location' : undefined);
+  return verdictOf(
+    [...wrong, ...findings.all()],
+    exercised,
+    isIdle ? 'no index was reported, or no location' : undefined,
+  );
 }
 
 /** The union of a region's shards. */

@@ -52,7 +52,11 @@ export async function runLivePhases(
   if (test.fileSystem !== undefined)
     caveats.push('This run uses a real disk: fileSystem applies only to the simulation.');
   const lastOutput = (): string => journal.lastOutputOf(...cluster.hosts.map(({ name }) => name));
-  journal.open(planned.topology, declarationsFor({ ...test.workload, ...capClaimOf(test) }), test.live.machines !== undefined);
+  journal.open(
+    planned.topology,
+    declarationsFor({ ...test.workload, ...capClaimOf(test) }),
+    test.live.machines !== undefined,
+  );
   const plan = withoutFixedClocks(planned, cluster, journal);
   let setup: unknown;
   if (test.setup !== undefined) {

@@ -105,7 +105,9 @@ describe('the order of writes', () => {
 
   test('a replica may forget what it showed if it loses power', () => {
     const shown = (): Recording => first().perform(2, 'read', null, 1, { node: 's2' });
-    const restarted = shown().start('power-loss', 0, { targets: ['s2'] }).stop('power-loss', 0);
+    const restarted = shown()
+      .start('power-loss', 0, { targets: ['s2'] })
+      .stop('power-loss', 0);
     expect(judge(second(shown(), 1, 's2'), { timestamps: 'logical' })).toBe(REPLACED);
     expect(judge(second(restarted, 1, 's2'), { timestamps: 'logical' })).toBe('holds');
   });
