@@ -130,7 +130,7 @@ export const WORKLOAD_SAMPLES: Readonly<Record<string, WorkloadSample>> = {
   'g-counter': { ...counter, violations: [TOO_HIGH] },
   'pn-counter': { ...counter, violations: [calls('add 2', 'add -1', 'read final → 2')] },
   convergence: {
-    history: calls("insert {'at':0}", "read → 'b'", "read final → {'text':['a']}", "1: get final → {'text':['a']}"),
+    history: calls("insert {'text':'a'}", "read → 'a'", "read final → {'text':['a']}", "1: get final → {'text':['a']}"),
     violations: [calls('write 1', "read final → 'a'", "1: read final → 'b'")],
   },
   echo: { history: calls("echo 'a'", "echo 'b'"), violations: [calls("echo 'a' → 'b'")] },

@@ -1,5 +1,6 @@
 // A CAP choice is a claim: a false one fails, one that no run tested does not pass, and a correct design can state its own.
 import { describe, expect, test } from 'vitest';
+import { convergedValues } from '../../src/checkers/convergence/converged-values.ts';
 import { convergence } from '../../src/checkers/convergence/convergence.ts';
 import { checkChoice } from '../../src/checkers/core/claims/choice.ts';
 import { scoreRuns } from '../../src/checkers/core/claims/scorecard.ts';
@@ -126,7 +127,13 @@ describe('a gossiping store', () => {
   });
 
   test('shows no convergence if every client prefers the same server', () => {
-    expect(check(gossipStore({ isSilent: true, serversToTry: (servers) => servers.toSorted() }))).toBe('vacuous');
+    const guarantees = [convergence(), convergedValues({ conflicts: 'last-writer-wins', timestamps: 'arbitrary' })];
+    const silent = gossipStore({
+      claim: { guarantees },
+      isSilent: true,
+      serversToTry: (servers) => servers.toSorted(),
+    });
+    expect(check(silent)).toBe('vacuous');
   });
 });
 

@@ -4,7 +4,7 @@ import { cite, sentence } from '../../history/text/sentence.ts';
 import { isPair } from '../../history/text/values.ts';
 import { partitionPoint } from '../../support/binary-search.ts';
 import { groupBy } from '../../support/group-by.ts';
-import { checkOptions } from '../../support/unknown-name-error.ts';
+import { checkOptions, is } from '../../support/options.ts';
 import { readCore } from '../core/cluster/core.ts';
 import { finalInvocations, finalPhaseStart } from '../core/cluster/phases.ts';
 import { Findings, isInvocation } from '../core/findings.ts';
@@ -12,6 +12,7 @@ import type { Guarantee } from '../core/guarantee.ts';
 import {
   type Access,
   entry,
+  KEY_OPERATIONS,
   type KeyOperations,
   readAccesses,
   REGISTER_OPERATIONS,
@@ -33,7 +34,7 @@ import {
   unwritten,
   type Update,
 } from './conflict-rules.ts';
-import { type ConvergenceOptions, findFinalReads, replicaCopies } from './convergence.ts';
+import { CONVERGENCE_OPTIONS, type ConvergenceOptions, findFinalReads, replicaCopies } from './convergence.ts';
 import { citeWhole, type Copy, describeCopy, finalObservations, nodeOf, survivesInCore } from './copies.ts';
 import { setRule } from './set-rules.ts';
 import { TIMESTAMPS, type WriteOrder, writeOrder, type WriteOrderOptions } from './write-order.ts';
@@ -137,28 +138,25 @@ export function convergedValues(options: ConvergedValuesOptions): Guarantee {
 }
 
 function validate(options: ConvergedValuesOptions): void {
-  const { conflicts, clockErrorMicros, timestamps, operations } = options ?? {};
-  if (conflicts === undefined)
-    throw new TypeError(`convergedValues() needs "conflicts", the store's rule: one of ${CONFLICT_RULES.join(', ')}`);
-  checkOptions('convergedValues', options, {
-    conflicts: CONFLICT_RULES,
-    timestamps: TIMESTAMPS,
-    removals: Object.keys(operations?.writes ?? { remove: true }),
-    operations: undefined,
-    clockErrorMicros: undefined,
-    initial: undefined,
-    allowResurrection: undefined,
-    settleMicros: undefined,
-    replicas: undefined,
-    normalize: undefined,
+  const { settleMicros, replicas, normalize } = CONVERGENCE_OPTIONS;
+  checkOptions('convergedValues()', options ?? {}, {
+    conflicts: is.required(is.oneOf(CONFLICT_RULES)),
+    timestamps: is.oneOf(TIMESTAMPS),
+    operations: is.fields(KEY_OPERATIONS),
+    removals: is.listOf(is.oneOf(Object.keys(options?.operations?.writes ?? { remove: true }))),
+    clockErrorMicros: is.nonNegative,
+    initial: is.anything,
+    allowResurrection: is.boolean,
+    settleMicros,
+    replicas,
+    normalize,
   });
+  const { conflicts, clockErrorMicros, timestamps } = options;
   for (const [name, rules] of Object.entries(RULES_OF_OPTION))
     if (Reflect.get(options, name) !== undefined && !rules.includes(conflicts))
       throw new TypeError(`"${name}" has no effect with the rule ${conflicts}. It is for ${rules.join(', ')}.`);
   if ((timestamps === 'logical' || timestamps === 'arbitrary') && clockErrorMicros !== undefined)
     throw new TypeError(`"clockErrorMicros" has no effect with ${timestamps} timestamps`);
-  if (clockErrorMicros !== undefined && !(clockErrorMicros >= 0))
-    throw new RangeError(`clockErrorMicros must be a non-negative number, got ${clockErrorMicros}`);
 }
 
 function check(history: History, options: ConvergedValuesOptions): Verdict {

@@ -6,6 +6,7 @@ import { countOf } from '../../history/text/plain-text.ts';
 import { cite } from '../../history/text/sentence.ts';
 import { partitionPoint } from '../../support/binary-search.ts';
 import { groupBy } from '../../support/group-by.ts';
+import { checkOptions, is, type Schema } from '../../support/options.ts';
 import { isOfCore, readCore } from '../core/cluster/core.ts';
 import { reachesCore } from '../core/cluster/in-core.ts';
 import { finalPhaseStart } from '../core/cluster/phases.ts';
@@ -14,6 +15,7 @@ import type { Guarantee } from '../core/guarantee.ts';
 import {
   type Access,
   type Entry,
+  KEY_OPERATIONS,
   type KeyOperations,
   readAccesses,
   REGISTER_OPERATIONS,
@@ -50,6 +52,19 @@ export interface ReplicaOptions {
   /** Whether a key may be missing from a replica, as in a cache. Default: false. */
   readonly allowMissing?: boolean;
 }
+
+export const CONVERGENCE_OPTIONS: Schema<ConvergenceOptions> = {
+  operations: is.either(is.false, is.fields(KEY_OPERATIONS)),
+  settleMicros: is.nonNegative,
+  replicas: is.fields<ReplicaOptions>({
+    observation: is.required(is.string),
+    entries: is.required(is.function),
+    allowMissing: is.boolean,
+  }),
+  normalize: is.function,
+  kind: is.either(is.string, is.function),
+  describe: is.function,
+};
 
 /** A history's final reads, with the notes to include in the verdict. */
 interface FinalReads {
@@ -92,6 +107,7 @@ type IsFinal = (read: Invocation, lastWrite: Operation | undefined) => boolean;
  * ```
  */
 export function convergence(options: Omit<ConvergenceOptions, 'kind'> = {}): Guarantee {
+  checkOptions('convergence()', options, CONVERGENCE_OPTIONS);
   const { settleMicros, replicas, normalize } = options;
   return {
     name: 'convergence',
@@ -115,7 +131,6 @@ export function convergence(options: Omit<ConvergenceOptions, 'kind'> = {}): Gua
  * the end or reported by two replicas, or if nothing was written. O(n log n).
  *
  * @throws HistoryError for an unknown operation, or for `settleMicros` on a history without times
- * @throws RangeError if `settleMicros` is negative
  *
  * @example
  * ```ts
@@ -125,6 +140,7 @@ export function convergence(options: Omit<ConvergenceOptions, 'kind'> = {}): Gua
  * ```
  */
 export function checkConvergence(history: History, options: ConvergenceOptions = {}): Verdict {
+  checkOptions('checkConvergence()', options, CONVERGENCE_OPTIONS);
   const { operations = withTransactions(REGISTER_OPERATIONS), settleMicros, replicas } = options;
   const copies = replicas === undefined ? [] : replicaCopies(history, replicas);
   const isUnsettled = unsettledKeys(history, operations);
@@ -320,7 +336,6 @@ function statedFinal(history: History): IsFinal | undefined {
 }
 
 function hasSettled(history: History, settleMicros: number): IsFinal {
-  if (!(settleMicros >= 0)) throw new RangeError(`settleMicros must be a non-negative number, got ${settleMicros}`);
   if (settleMicros > 0 && history.invocations.length > 0 && !history.hasTimes)
     throw new HistoryError(
       'the history has no times; mark its final reads with "final?" instead of using --settle (`settleMicros`)',

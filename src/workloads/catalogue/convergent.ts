@@ -29,7 +29,7 @@ import type { History } from '../../history/history.ts';
 import { HistoryError, show } from '../../history/history-error.ts';
 import { isSteps } from '../../history/text/operation-sentence.ts';
 import { isPair } from '../../history/text/values.ts';
-import { checkOptions } from '../../support/unknown-name-error.ts';
+import { checkOptions, is } from '../../support/options.ts';
 import type { Workload } from '../workload.ts';
 
 export interface ConvergentOptions<Rule = ConflictRule | 'unknown'> extends Pick<
@@ -79,14 +79,14 @@ const CONTESTED = 8;
 export function convergent<const Rule extends ConflictRule | 'unknown' = 'unknown'>(
   options: ConvergentOptions<Rule> = {},
 ): Workload<ConvergentCalls<NoInfer<Rule>>> {
-  checkOptions('convergent', options, {
-    conflicts: [...CONFLICT_RULES, 'unknown'],
-    clockErrorMicros: undefined,
-    timestamps: TIMESTAMPS,
-    initial: undefined,
-    allowResurrection: undefined,
-    unordered: undefined,
-    settleMicros: undefined,
+  checkOptions('convergent()', options, {
+    conflicts: is.oneOf([...CONFLICT_RULES, 'unknown']),
+    clockErrorMicros: is.nonNegative,
+    timestamps: is.oneOf(TIMESTAMPS),
+    initial: is.anything,
+    allowResurrection: is.boolean,
+    unordered: is.boolean,
+    settleMicros: is.nonNegative,
   });
   const { conflicts, settleMicros } = options;
   const isSet = SET_RULES.some((rule) => rule === conflicts);
