@@ -101,15 +101,15 @@ function findWrongLocations(history: History, indexes: readonly Index[], drivers
     const { driver, version, at } = fieldsOf(invoke, '{ driver, version, at }');
     return { key: driver, value: at === null ? null : version };
   };
-  // The first shard of a region answers for the drivers that its whole index lacks.
   const entries = (shard: Operation): readonly Entry[] => {
+    const held = readFields(shard, SHARD).quarters.flatMap((quarter) => quarter.drivers);
+    // The first shard of a region answers for the drivers that its whole index lacks.
     const index = indexes.find(({ sources }) => sources[0] === shard);
-    const absent = drivers.filter((driver) => index?.listed.has(driver) === false);
-    const listed = readFields(shard, SHARD).quarters.flatMap((quarter) => quarter.drivers);
-    return [
-      ...listed.map(({ driver, version }) => ({ key: driver, value: version })),
-      ...absent.map((key) => ({ key, value: undefined })),
-    ];
+    return drivers.flatMap((key): readonly Entry[] =>
+      index?.listed.has(key) === false
+        ? [{ key, value: undefined }]
+        : held.filter(({ driver }) => driver === key).map(({ version }) => ({ key, value: version })),
+    );
   };
   const verdict = convergedValues({
     conflicts: 'last-writer-wins',

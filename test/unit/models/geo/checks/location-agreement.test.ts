@@ -41,6 +41,11 @@ test('a driver who signed off is in no index', () => {
   expect(summaryAfter(reports(null), shard('west', [1]))).toBe('violated stale-location');
 });
 
+test('a driver who never called `locate` is not judged', () => {
+  const tracked = { ...shard('west', []), quarters: [{ quarter: 'q9', drivers: [{ driver: 'car', version: 9 }] }] };
+  expect(summaryAfter(reports(), shard('west', [2]), tracked)).toBe('holds');
+});
+
 test('if only a core healed, locations may be outdated, but a quarter has one owner', () => {
   expect(summaryAfter(reports().heal(['s1', 's2']), shard('west', [1], 1))).toBe('holds');
   expect(summaryAfter(reports().heal(['s1', 's2']), shard('west', [1]), shard('west', [1]))).toBe(
