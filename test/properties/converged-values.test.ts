@@ -173,6 +173,23 @@ describe.each([
       return [calls, [true, false].map((isPresent) => [isPresent ? [ELEMENT] : [], outcomes.has(isPresent)])];
     };
   test('on updates alone', () => expectAgreement({ conflicts }, drawSet([])));
+  test('on acknowledged calls that take turns', () =>
+    expectAgreement({ conflicts }, (random) => {
+      const fs = [
+        ...drawKinds(random, ['add', 'remove'], 3),
+        'read' as const,
+        random.pick(['add', 'remove', 'read'] as const),
+      ];
+      const calls = drawCalls(random, fs).map((call, i): Call => ({
+        ...call,
+        process: 0,
+        type: 'ok',
+        start: 2 * i,
+        end: 2 * i + 1,
+      }));
+      const outcomes = setOutcomes(calls, winners);
+      return [calls, [true, false].map((isPresent) => [isPresent ? [ELEMENT] : [], outcomes.has(isPresent)])];
+    }));
   // The check judges each read by itself, and lets a store lose what it never acknowledged.
   test('with earlier reads', () => expectAgreement({ conflicts }, drawSet(['read', 'read']), 0.85));
 });

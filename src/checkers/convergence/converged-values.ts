@@ -37,7 +37,7 @@ import {
 import { CONVERGENCE_OPTIONS, type ConvergenceOptions, findFinalReads, replicaCopies } from './convergence.ts';
 import { citeWhole, type Copy, describeCopy, finalObservations, nodeOf, survivesInCore } from './copies.ts';
 import { setRule } from './set-rules.ts';
-import { TIMESTAMPS, type WriteOrder, writeOrder, type WriteOrderOptions } from './write-order.ts';
+import { TIMESTAMPS, type WriteOrder, writeOrder } from './write-order.ts';
 import { type WrittenValues, writtenValues } from './written-values.ts';
 
 export type ConflictRule =
@@ -47,8 +47,7 @@ const REGISTER_RULES: readonly ConflictRule[] = ['last-writer-wins', 'cache'];
 export const SET_RULES: readonly ConflictRule[] = ['add-wins', 'remove-wins', 'add-or-remove-wins'];
 export const CONFLICT_RULES: readonly ConflictRule[] = [...REGISTER_RULES, 'siblings', ...SET_RULES];
 
-export interface ConvergedValuesOptions
-  extends Pick<ConvergenceOptions, 'settleMicros' | 'replicas' | 'normalize'>, WriteOrderOptions {
+export interface ConvergedValuesOptions extends Pick<ConvergenceOptions, 'settleMicros' | 'replicas' | 'normalize'> {
   /**
    * How the store resolves conflicting updates of a key:
    *
@@ -64,6 +63,23 @@ export interface ConvergedValuesOptions
    * `delete`, `cas` and `txn`; for a set, `read`, `get`, `add`, `remove` and `txn`.
    */
   readonly operations?: KeyOperations;
+  /**
+   * For `last-writer-wins` and `cache`: states that timestamps come from clocks, which differ by at most this much. A
+   * write can't win if it was acknowledged more than this long before another acknowledged write began. Default: in
+   * capcheck's own runs, what the faults did to the clocks. A recorded history is `unknown` if it depends on the bound.
+   */
+  readonly clockErrorMicros?: number;
+  /**
+   * For `last-writer-wins` and `cache`: where timestamps come from.
+   *
+   * - `server`: a server's clock, once, while the write runs.
+   * - `client`: the client's clock, when it begins the write. Its own timestamps increase.
+   * - `logical`: a Lamport clock or a version counter. A write beats those that its replica had seen.
+   * - `arbitrary`: any write may win.
+   *
+   * By default, a repeated request may get a new timestamp, and a history that only counters explain is `unknown`.
+   */
+  readonly timestamps?: 'server' | 'client' | 'logical' | 'arbitrary';
   /**
    * For `last-writer-wins` and `cache`: the value of every key before its first write, or an object that maps keys to
    * values. Default: any empty value, such as null, 0 or "".

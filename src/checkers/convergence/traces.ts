@@ -10,7 +10,7 @@ import { type Verdict, verdictOf } from '../core/verdict.ts';
 import { findFinalReads } from './convergence.ts';
 import { citeWhole, survivesInCore } from './copies.ts';
 
-export interface TraceOptions {
+interface TraceOptions {
   readonly operations: KeyOperations;
   readonly settleMicros: number | undefined;
   /** The names of the updates that leave their argument in the value, if no other update follows. */

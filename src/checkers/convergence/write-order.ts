@@ -17,23 +17,8 @@ import { nodeOf, replicaUsedBy } from './copies.ts';
 
 export const TIMESTAMPS = ['server', 'client', 'logical', 'arbitrary'] as const;
 
-export interface WriteOrderOptions {
-  /**
-   * For `last-writer-wins` and `cache`: states that timestamps come from clocks, which differ by at most this much. A
-   * write can't win if it was acknowledged more than this long before another acknowledged write began. Default: in
-   * capcheck's own runs, what the faults did to the clocks. A recorded history is `unknown` if it depends on the bound.
-   */
+interface WriteOrderOptions {
   readonly clockErrorMicros?: number;
-  /**
-   * For `last-writer-wins` and `cache`: where timestamps come from.
-   *
-   * - `server`: a server's clock, once, while the write runs.
-   * - `client`: the client's clock, when it begins the write. Its own timestamps increase.
-   * - `logical`: a Lamport clock or a version counter. A write beats those that its replica had seen.
-   * - `arbitrary`: any write may win.
-   *
-   * By default, a repeated request may get a new timestamp, and a history that only counters explain is `unknown`.
-   */
   readonly timestamps?: (typeof TIMESTAMPS)[number];
 }
 

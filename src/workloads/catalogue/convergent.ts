@@ -38,8 +38,8 @@ export interface ConvergentOptions<Rule = ConflictRule | 'unknown'> extends Pick
 > {
   /**
    * The store's rule for conflicts, as in {@link convergedValues}, or `unknown` to check only that replicas agree.
-   * Default: `last-writer-wins` if the history is that of a register, and `add-or-remove-wins` for a set. Any other
-   * value passes only if it shows every update.
+   * Default: `last-writer-wins` if the history is that of a register, and every rule for sets at once if it is
+   * that of a set. Any other value passes only if it shows every update.
    */
   readonly conflicts?: Rule;
   /** Compares lists as sets, ignoring order and repetition. Lists nested inside a list stay ordered. By default, only the order of siblings and sets is ignored. */
@@ -224,6 +224,8 @@ function checkAgreement(history: History, settings: ConvergenceOptions, isCache:
 const NO_RULE =
   "Whether that is right depends on what the updates mean. For a register or a set, state its rule with --conflicts (`conflicts`). To check only that replicas agree, add --conflicts unknown (`conflicts: 'unknown'`)";
 
+const RACE_RULES: readonly ConflictRule[] = ['add-wins', 'remove-wins'];
+
 /** `converged-values` under the stated rule, or else under the one that each history implies. */
 function valueGuarantees({ conflicts: stated, unordered, ...options }: ConvergentOptions): readonly Guarantee[] {
   const { settleMicros, initial, allowResurrection, clockErrorMicros, timestamps } = options;
@@ -248,7 +250,15 @@ function valueGuarantees({ conflicts: stated, unordered, ...options }: Convergen
     if (rule !== undefined && rule !== 'unknown') return under(rule, operationsUnder(rule, history)).check(history);
     const { conflicts, isFitting } = history.view(impliedRule) ?? {};
     if (conflicts !== undefined) {
-      const verdict = under(conflicts, operationsUnder(conflicts, history)).check(history);
+      const judge = (one: ConflictRule): Verdict => under(one, operationsUnder(one, history)).check(history);
+      const verdict = judge(conflicts);
+      // Nobody has said which update wins a race, so neither may lose one.
+      for (const stricter of verdict.verdict === 'holds' && SET_RULES.includes(conflicts) ? RACE_RULES : []) {
+        const other = judge(stricter);
+        if (other.verdict !== 'violated') continue;
+        const reason = `Under ${stricter}: ${other.anomalies[0].message} State the store's rule with --conflicts (\`conflicts\`): ${SET_RULES.join(', ')}`;
+        return { verdict: 'unknown', exercised: verdict.exercised, reason };
+      }
       const guess = `the rule for conflicts is ${conflicts}. State another with --conflicts (\`conflicts\`), or "unknown" if the updates mean something else`;
       if (isFitting || verdict.verdict !== 'violated') return withAssumptions(verdict, [guess]);
     }
