@@ -240,7 +240,7 @@ function validatedSteps(guarantee: Guarantee): Guarantee {
 function ifTransacting(guarantee: Guarantee): Guarantee {
   if (guarantee.name !== ATOMIC_TRANSACTIONS.name) return guarantee;
   const hasSteps = ({ invoke: { f, value } }: Invocation): boolean =>
-    f === 'txn' || (f === 'send' && Array.isArray(value) && value.length > 1);
+    (f === 'txn' || f === 'send') && Array.isArray(value) && value.length > 1;
   return { ...guarantee, appliesTo: (history) => history.invocations.some(hasSteps) };
 }
 

@@ -36,6 +36,12 @@ test('--workload session-guarantees names the guarantee that is broken', async (
   );
 });
 
+/** A single client exercises only these. */
+const SESSIONS = [
+  '--workload=session-guarantees',
+  ...['read-your-writes', 'monotonic-reads', 'no-phantom-values'].map((name) => `--guarantee=${name}`),
+];
+
 const write = (value: number, outcome = 'ok'): string[] => [`0 invoke write ${value}`, `0 ${outcome} write ${value}`];
 const reads = (...values: unknown[]): string[] =>
   values.flatMap((value) => ['0 invoke read', `0 ok read ${String(value)}`]);
@@ -48,19 +54,13 @@ test.each([
   ['back after a timeout', 1, [...write(1), ...reads(1), '0 invoke read', '0 info read', ...reads(null)]],
   ['without a write of unknown outcome', 0, [...write(1), ...write(2, 'info'), ...reads(1)]],
 ])('reads %s exit with %i', async (_, code, lines) => {
-  for (const flags of [
-    ['--workload', 'session-guarantees'],
-    ['--max-staleness', '0'],
-  ])
+  for (const flags of [SESSIONS, ['--max-staleness', '0']])
     expect(await checkContent('h.jsonl', linesOf(...lines), ...flags)).toMatchObject({ code });
 });
 
 test('an initial 0 that is written later needs --initial', async () => {
   const history = linesOf(...reads(0), ...write(1), ...reads(1), ...write(0), ...reads(0));
-  for (const flags of [
-    ['--workload', 'session-guarantees'],
-    ['--max-staleness', '0'],
-  ]) {
+  for (const flags of [SESSIONS, ['--max-staleness', '0']]) {
     expect(await checkContent('h.jsonl', history, ...flags, '--initial', '0')).toMatchObject({ code: 0 });
     expect((await checkContent('h.jsonl', history, ...flags)).out).toContain('set it with --initial');
   }
@@ -70,10 +70,7 @@ test.each([
   ['dynamodb', null, ['get', 'read', 'write', 'cas', 'delete'].flatMap((f) => ['--only', f])],
   ['evcache', 'as-shipped', ['--cache']],
 ])('histories of %s are checked, and in partitions some are stale', async (system, variant, options) => {
-  for (const flags of [
-    ['--workload', 'session-guarantees'],
-    ['--max-staleness', '0'],
-  ]) {
+  for (const flags of [SESSIONS, ['--max-staleness', '0']]) {
     const codes = new Set<number>();
     for (let seed = 1; seed <= 40 && !codes.has(1); seed++) {
       const request = {
@@ -95,10 +92,7 @@ test.each([
 
 test('a miss is stale unless the store is a cache', async () => {
   const content = linesOf(...write(1), ...reads(1, null));
-  for (const flags of [
-    ['--workload', 'session-guarantees'],
-    ['--max-staleness', '0'],
-  ]) {
+  for (const flags of [SESSIONS, ['--max-staleness', '0']]) {
     expect(await checkContent('h.jsonl', content, ...flags)).toMatchObject({ code: 1 });
     expect(await checkContent('h.jsonl', content, ...flags, '--cache')).toMatchObject({ code: 0 });
   }
