@@ -23,9 +23,6 @@ const DEFAULT_STYLE: FaultStyle = {
 /** The name of the preset that has a test's own `faults`. */
 export const DEFAULT_PRESET = 'default';
 
-/** The preset of version 1.2 that `ambush` has replaced. Variants and saved cases may still name it. */
-const FORMER_AMBUSH = 'musical-chairs';
-
 type FaultAlias = 'kill' | 'clock' | 'network';
 
 /** An item of a test's `faults`: a kind, a partition shape, an alias, a preset, a schedule or an exclusion. */
@@ -91,7 +88,7 @@ export function resolveFaults(names: readonly string[], vocabulary: FaultVocabul
     requireEffect(schedules, preset);
     return { ...preset, schedule: [preset.schedule ?? [], schedules].flat().join(FAULT_SEPARATOR) };
   }
-  const wanted = names[0] === FORMER_AMBUSH ? 'ambush' : (names[0] ?? 'none');
+  const wanted = names[0] ?? 'none';
   const only = names.length > 1 ? undefined : presets.find(({ name }) => name === wanted);
   if (only !== undefined) return only;
   const expanded = names.flatMap(expandAlias);

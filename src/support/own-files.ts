@@ -1,8 +1,9 @@
 // A report folder may also hold the user's files. Where capcheck chooses a file's name, it replaces an existing file
 // only if that begins like the file that it is about to write. Unlike a list of written files, this also works for
 // folders that were copied, or written by an earlier version.
-import { closeSync, openSync, readSync, statSync } from 'node:fs';
-import { writeAtomically, WriteError } from './write-atomically.ts';
+import { createHash } from 'node:crypto';
+import { closeSync, copyFileSync, openSync, readFileSync, readSync, statSync } from 'node:fs';
+import { writeAtomically, WriteError, writingTo } from './write-atomically.ts';
 
 const HEAD_BYTES = 4096;
 
@@ -47,6 +48,18 @@ export function isOwnFile(path: string, kind: FileKind): boolean {
 export function writeOwnFile(path: string, kind: FileKind, text: string): void {
   refuseForeignFile(path, kind);
   writeAtomically(path, text);
+}
+
+/**
+ * Copies a file that is about to be replaced although this release could not use it. Returns the path of the copy, which
+ * is named after its contents, so that it replaces no other.
+ *
+ * @throws WriteError
+ */
+export function keepCopy(path: string): string {
+  const copy = `${path}.${createHash('sha256').update(readFileSync(path)).digest('hex').slice(0, 8)}.bak`;
+  writingTo(copy, () => copyFileSync(path, copy));
+  return copy;
 }
 
 function headOf(path: string): string {

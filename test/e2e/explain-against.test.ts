@@ -119,11 +119,6 @@ describe('explain --against', () => {
     writeFileSync(join(cwd, 'other.ts'), source);
     expect(explain(' --against other.ts')).toMatchObject({ code, out: expect.stringContaining(message) });
   });
-
-  test('ignores an explanation of the previous format', () => {
-    writeFileSync(join(cwd, caseFile.replace(/json$/, 'explain.json')), '{"format":"capcheck-explanation/1"}');
-    expect(explain('').code).toBe(1);
-  });
 });
 
 describe('a model in a Git repository', () => {

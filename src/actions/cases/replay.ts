@@ -58,7 +58,8 @@ export async function replayAndReport(
   const replayed = await replayPlan(subject, { ...options, isTraced }, terminal);
   if (replayed === undefined) return EXIT_INTERRUPTED;
   const { shown } = replayed;
-  if (options.case !== undefined) await saveCase(system, options.case, shown, opened?.recorded.shrunk);
+  const shrunk = opened?.recorded.migrated === undefined ? opened?.recorded.shrunk : undefined;
+  if (options.case !== undefined) await saveCase(system, options.case, shown, shrunk);
   if (options.history !== undefined) await writeHistory(options.history, shown.run.history);
   if (options.trace !== undefined) writeTrace(options.trace, shown.run);
   if (replayed.code === EXIT_INTERNAL) return replayed.code;
@@ -110,6 +111,8 @@ function describeRecheck({ guarantee, verdict, runs, passed }: Rechecked): strin
   if (verdict === 'violated')
     return `still fails: the case passed only by its timing, and run ${runs} with other timings failed again.`;
   const gone = `gone in ${passed} of ${countOf(runs, 'run')} with other timings`;
+  if (verdict === 'unknown' && passed === runs)
+    return `${gone}, but they lacked the recorded faults. Search again with \`capcheck run\` to see whether it is fixed.`;
   if (verdict === 'unknown') return `${gone}; the others ended in an error, or had no verdict on ${guarantee}.`;
   return `${gone}: ${verdict === 'holds' ? `${guarantee} holds` : `none violated ${guarantee}, but none tested it either`}.`;
 }

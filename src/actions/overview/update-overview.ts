@@ -23,7 +23,7 @@ import type { RunResult } from '../../search/plans/run-result.ts';
 import { shrunkFile } from '../../search/shrink/shrink-case.ts';
 import { findAnomaly } from '../../search/shrink/signature.ts';
 import { deadlineIn, hasPassed } from '../../support/deadline.ts';
-import { isOwnFile } from '../../support/own-files.ts';
+import { isOwnFile, keepCopy } from '../../support/own-files.ts';
 import { isAboutInput } from '../input-errors.ts';
 import { markOtherCode, type Overview, overviewIn, rowKey, systemOfRow } from './rows.ts';
 
@@ -44,7 +44,7 @@ interface Contents extends Overview {
 
 /** Replaces the rows that were run, and finds out what became of their earlier failures. Returns the index's path. */
 export function updateOverview(directory: string, update: Update, terminal: Terminal): Promise<string> {
-  return withContents(directory, terminal, async (earlier = { rows: [], cases: [], results: [] }) => {
+  return withContents(directory, update.systems, terminal, async (earlier = { rows: [], cases: [], results: [] }) => {
     const { systems, incomplete } = update;
     const replaced = new Set(update.results.map(rowKey));
     const isKept = (one: RunResult): boolean => !replaced.has(rowKey(one));
@@ -124,7 +124,7 @@ export async function addToOverview(
   const directory = folders.find(hasReport);
   if (directory === undefined) return;
   const paths = replayed === undefined ? [] : [replayed.path, shrunkFile(replayed.path)].map((path) => resolve(path));
-  await withContents(directory, terminal, async (earlier) => {
+  await withContents(directory, systems, terminal, async (earlier) => {
     if (earlier === undefined) return;
     const isReplayed = ({ status, caseFile }: CaseEntry): boolean =>
       status !== undefined && paths.includes(resolve(caseFile));
@@ -150,13 +150,17 @@ const LOCK_RETRY_MILLIS = 100;
 /** Reads the stored overview, and keeps other commands from changing it, since a test runner starts several at once. */
 async function withContents<T>(
   directory: string,
+  systems: readonly System[],
   terminal: Terminal,
   use: (contents: Contents | undefined) => Promise<T>,
 ): Promise<T> {
   const path = join(directory, RESULTS_FILE);
   const lock = await takeLock(path, deadlineIn(LOCK_WAIT_MILLIS));
   try {
-    return await use(isOwnFile(path, 'results') ? unlessInvalid(() => readContents(path), terminal) : undefined);
+    if (!isOwnFile(path, 'results')) return await use(undefined);
+    const contents = unlessInvalid(() => readContents(path, systems), terminal);
+    if (contents === undefined) terminal.err(`capcheck: its contents are kept in ${keepCopy(path)}.\n`);
+    return await use(contents);
   } finally {
     lock?.release();
   }
@@ -173,10 +177,9 @@ async function takeLock(path: string, deadline: number): Promise<ResultsLock | u
     }
 }
 
-function readContents(path: string): Contents | undefined {
+function readContents(path: string, systems: readonly System[]): Contents {
   const stored = readResults(path);
-  const overview = overviewIn(path, stored);
-  return overview && { ...overview, results: stored.results };
+  return { ...overviewIn(path, stored, systems), results: stored.results };
 }
 
 /** A damaged or outdated file of an earlier run must not cost this run its report. */

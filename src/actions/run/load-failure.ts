@@ -32,16 +32,17 @@ export async function loadFailureCase(
 
 /** Like `loadFailureCase`, for a run of the case that has happened already. */
 export function failureOfCase(
-  { system, path: caseFile, recorded: { shrunk } }: Omit<OpenedCase, 'catalog'>,
+  { system, path: caseFile, recorded }: Omit<OpenedCase, 'catalog'>,
   { run, result }: CheckedRun,
   explanation: Explanation | undefined,
 ): FailureCase & CheckedRun {
+  const failure = { caseFile, codeVersion: codeVersion(system), result, run };
+  const { shrunk, migrated } = recorded;
+  // What was found out about the original faults says nothing about their stand-ins.
+  if (migrated !== undefined) return failure;
   const anomaly = explanation && findAnomaly(result.claimResult, explanation.signature);
   return {
-    caseFile,
-    codeVersion: codeVersion(system),
-    result,
-    run,
+    ...failure,
     ...(shrunk === undefined ? {} : { shrunk }),
     ...(explanation !== undefined && isDeepStrictEqual(explanation.anomaly.operations, anomaly?.operations)
       ? { explanation }

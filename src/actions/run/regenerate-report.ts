@@ -1,7 +1,5 @@
 import { basename, dirname, join, resolve } from 'node:path';
 import { existsSync, readdirSync } from 'node:fs';
-import { judgeScore } from '../../checkers/core/claims/judge.ts';
-import { partialScore, scoreRuns } from '../../checkers/core/claims/scorecard.ts';
 import { capabilitiesOf } from '../../definition/runners/runner-of.ts';
 import type { System } from '../../definition/systems/system.ts';
 import {
@@ -14,23 +12,21 @@ import {
 } from '../../report/html/report-view.ts';
 import { linkCases, writePages } from '../../report/html/write-report.ts';
 import { EXIT_USAGE, type Terminal } from '../../report/terminal.ts';
-import { isNarrowedSearch } from '../../search/campaign/choose-settings.ts';
 import { readResults, RESULTS_FILE, type StoredResults } from '../../search/campaign/stored-results.ts';
 import { hasRecording, validateFile } from '../../search/cases/case-file.ts';
 import type { OpenedCase } from '../../search/cases/recorded-case.ts';
 import { CASE_FILE, fileBeside } from '../../search/cases/saved-run.ts';
 import { explanationBeside, explanationPath } from '../../search/explain/explanation.ts';
 import type { RunResult } from '../../search/plans/run-result.ts';
-import { faultsName } from '../../search/plans/setting.ts';
+import { shrunkFile } from '../../search/shrink/shrink-case.ts';
 import { UsageError } from '../../support/errors.ts';
-import { groupBy } from '../../support/group-by.ts';
 import { prepareDirectory } from '../../support/prepare-directory.ts';
 import { readText } from '../../support/read-text.ts';
 import { compileSchema, COUNTS, fields, listSchema } from '../../support/schemas.ts';
 import { diagnose } from '../cases/diagnose.ts';
 import { RUNS_FOLDER } from '../folders.ts';
 import { isAboutInput } from '../input-errors.ts';
-import { markOtherCode, type Overview, overviewIn, rowKey, overviewRowOf } from '../overview/rows.ts';
+import { markOtherCode, type Overview, overviewIn, rowKey } from '../overview/rows.ts';
 import { loadFailureCase } from './load-failure.ts';
 
 export const CAMPAIGN_FILE = 'campaign.jsonl';
@@ -70,7 +66,9 @@ export async function regenerateReport(
   };
   const stored = storedResults(directory, options.systems);
   const systems = new Map(options.systems.map((system) => [system.name, system]));
+  const { out = directory, compare } = options;
   const failures: FailureCase[] = [];
+  const kept = new Set<CaseEntry>();
   for (const path of caseFilesIn(directory, stored))
     await unlessDamaged(path, async () => {
       const opened = await options.openCase(path);
@@ -91,7 +89,10 @@ export async function regenerateReport(
           `capcheck: ${path} no longer reproduces its recording; it was recorded by code version ${recorded.codeVersion}.\n`,
         );
       systems.set(system.name, system);
-      failures.push(diagnose(system, failure));
+      // If other code no longer fails, the page that was written then is the only picture of the failure.
+      const entry = stored?.cases.find(({ caseFile }) => shrunkFile(basename(caseFile)) === shrunkFile(basename(path)));
+      if (entry !== undefined && !isViolated(failure.result) && existsSync(join(out, entry.page))) kept.add(entry);
+      else failures.push(diagnose(system, failure));
     });
   const results = stored?.results ?? failures.map(({ result }) => result);
   if (results.length === 0 && failures.length === 0 && damaged.length > 0) return EXIT_USAGE;
@@ -99,7 +100,6 @@ export async function regenerateReport(
     throw new UsageError(
       `${directory} has neither ${RESULTS_FILE} nor case files; expected the output of \`capcheck run --out\`.`,
     );
-  const { out = directory, compare } = options;
   const known = [...systems.values()];
   const measured = {
     ...(await readMeasured(directory, unlessDamaged)),
@@ -111,7 +111,8 @@ export async function regenerateReport(
   const statusOf = (path: string): CaseEntry['status'] =>
     stored?.cases.find(({ caseFile }) => basename(caseFile) === basename(path))?.status;
   const cases = linkCases(known, failures).map((link) => ({ ...link, status: statusOf(link.caseFile) }));
-  const index = await writePages(out, known, results, cases, measured);
+  const earlier = [...kept].filter(({ page }) => !cases.some((link) => link.page === page));
+  const index = await writePages(out, known, results, [...cases, ...earlier], measured);
   terminal.out(`overview: ${index}\n`);
   if (damaged.length === 0) return 0;
   terminal.err(`capcheck: the report omits ${damaged.join(', ')}.\n`);
@@ -125,7 +126,7 @@ function storedResults(directory: string, systems: readonly System[] = []): Stor
   const [runs, campaign] = [RESULTS_FILE, CAMPAIGN_FILE].map((name) => {
     const path = join(directory, name);
     const file = existsSync(path) ? readResults(path) : undefined;
-    return file && { ...file, ...(overviewIn(path, file) ?? { rows: rowsOf(file, systems), cases: [] }) };
+    return file && { ...file, ...overviewIn(path, file, systems) };
   });
   if (runs === undefined || campaign === undefined) return runs ?? campaign;
   const replaced = new Set(campaign.results.map(rowKey));
@@ -136,21 +137,6 @@ function storedResults(directory: string, systems: readonly System[] = []): Stor
     cases: runs.cases,
     incomplete: runs.incomplete ?? campaign.incomplete,
   };
-}
-
-/** Judges the runs of a file that has no rows, as the console did. */
-function rowsOf(
-  { results, incomplete, codeVersion = 'unknown' }: StoredResults,
-  systems: readonly System[],
-): readonly OverviewRow[] {
-  return [...groupBy(results, rowKey).values()].flatMap((own) => {
-    const first = own[0]!;
-    const system = systems.find(({ name }) => name === first.system);
-    if (system === undefined) return [];
-    const isNarrowed = isNarrowedSearch(system, own.map(faultsName), own.length);
-    const score = judgeScore(system.claim, partialScore(scoreRuns(own), incomplete), { isNarrowed });
-    return { ...overviewRowOf(system, first, score, incomplete), codeVersion };
-  });
 }
 
 /** Results for a comparison. They are named after their folder, since its path differs between machines. */

@@ -32,6 +32,7 @@ export async function openCase(
   });
   const recorded = validateCase(catalog.systems, path, content);
   const system = systemNamed(catalog.systems, recorded.plan.system);
+  if (recorded.migrated !== undefined) terminal.err(`capcheck: ${path} was migrated. ${recorded.migrated}\n`);
   const { codeHash } = system;
   const hashes = Object.values(recorded.engines ?? {}).map((engine) => engine.split(' ').at(-1));
   if (codeHash !== undefined && hashes.length > 0 && hashes.join() !== codeHash)

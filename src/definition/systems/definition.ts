@@ -1,5 +1,5 @@
 import type { FaultModel } from '../../nemesis/fault-model.ts';
-import type { FaultKind, FormerKind } from '../../nemesis/faults/catalogue.ts';
+import type { FaultKind } from '../../nemesis/faults/catalogue.ts';
 import type { PresetDefinition } from '../../nemesis/preset.ts';
 import type { Host } from '../../simulation/host.ts';
 import type { Program } from '../../simulation/node.ts';
@@ -24,9 +24,7 @@ export interface ClaimDefinition
   extends
     Pick<Claim, 'cap' | 'guarantees' | 'operations'>,
     Partial<Omit<Claim, 'cap' | 'guarantees' | 'operations' | 'faultModel'>> {
-  readonly faultModel?: Partial<
-    Omit<FaultModel, 'faults'> & { readonly faults: readonly (FaultKind | FormerKind | 'default')[] }
-  >;
+  readonly faultModel?: Partial<Omit<FaultModel, 'faults'> & { readonly faults: readonly (FaultKind | 'default')[] }>;
 }
 
 /** The system with one bug. By default, it must violate the claim's first guarantee in the system's default search. */

@@ -26,6 +26,7 @@ export function explainMismatch({ system, recorded }: OpenedCase, run: Run): rea
   ];
   if (changes.length === 0 && recorded.codeVersion !== codeVersion(system))
     changes.push(`It was recorded by code version ${recorded.codeVersion}; this is ${codeVersion(system)}.`);
+  if (recorded.migrated !== undefined) changes.unshift('Its faults were migrated.');
   if (isEdited(recorded) === true) changes.unshift('Its plan was edited.');
   if (changes.length > MAX_CHANGES)
     return [...changes.slice(0, MAX_CHANGES), `… and ${changes.length - MAX_CHANGES} more.`];

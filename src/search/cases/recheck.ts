@@ -56,6 +56,8 @@ export async function recheck(system: System, recorded: CaseFile, guarantee: str
       if (verdicts.at(-1) === 'violated') return { ...count('violated'), failing: run!.plan };
       events += run?.events ?? MAX_EVENTS;
     }
+  // Stand-ins for the recorded faults can show the bug, but not that it is gone.
+  if (recorded.migrated !== undefined) return count('unknown');
   return count((['unknown', 'holds'] as const).find((kind) => verdicts.includes(kind)) ?? 'vacuous');
 }
 
@@ -87,8 +89,8 @@ function plansOf(system: System, { plan, shrunk }: CaseFile): readonly Plan[] {
 }
 
 /**
- * The same operations and faults with new random delays. Every other plan is also stretched or compressed, since a
- * changed timeout moves the moments at which a fault matters.
+ * The same operations and faults with new random delays, and new choices for an ambush. Every other plan is also
+ * stretched or compressed, since a changed timeout moves the moments at which a fault matters.
  */
 function retimed(system: System, plan: Plan, attempt: number): Plan {
   const random = new KeyedRandom(plan.seed);
@@ -96,7 +98,8 @@ function retimed(system: System, plan: Plan, attempt: number): Plan {
     attempt % 2 === 1 ? 100 : STRETCH.min + random.below(STRETCH.max - STRETCH.min, attempt, purposeOf('stretch'));
   const stretched = stretch(system, plan, percent);
   const isValid = withinLimitsOf(system, plan)(stretched) && whyInvalid(stretched.faults, system.upgrade) === undefined;
-  return { ...(isValid ? stretched : plan), reseed: { atMicros: 0, salt: attempt } };
+  const ambush = plan.ambush && { ambush: { ...plan.ambush, salt: attempt } };
+  return { ...(isValid ? stretched : plan), ...ambush, reseed: { atMicros: 0, salt: attempt } };
 }
 
 function stretch({ phases }: System, plan: Plan, percent: number): Plan {

@@ -1,11 +1,11 @@
 import { existsSync } from 'node:fs';
 import type { ValidateFunction } from 'ajv';
-import { isFields } from '../../history/text/values.ts';
 import type { Fault } from '../../nemesis/faults/catalogue.ts';
 import { readText } from '../../support/read-text.ts';
 import { compileSchema, COUNTS, fields, kinds, listSchema } from '../../support/schemas.ts';
 import type { PlannedOperation } from '../../workloads/planned-operation.ts';
 import { parseCaseJson, validateFile } from '../cases/case-file.ts';
+import { migrateExplanation } from '../cases/migrate.ts';
 import type { NeededCondition } from '../shrink/conditions.ts';
 import type { Signature } from '../shrink/signature.ts';
 import type { Comparison } from './diagnosis.ts';
@@ -74,16 +74,14 @@ export function explanationPath(casePath: string): string {
 }
 
 /**
- * Reads the explanation saved next to a case. Returns `{ explanation }` for spreading, or `{}` if there is none, or
- * if an earlier version wrote it.
+ * Reads the explanation saved next to a case. Returns `{ explanation }` for spreading, or `{}` if there is none.
  * @throws CaseError if the file is not an explanation
  */
 export function explanationBeside(casePath: string): { readonly explanation?: Explanation } {
   const path = explanationPath(casePath);
   if (!existsSync(path)) return {};
   const expected = 'the output of `capcheck explain`';
-  const content = parseCaseJson(path, readText(path), expected);
-  if (isFields(content) && /^capcheck-explanation\/[12]$/.test(String(content['format']))) return {};
+  const content = migrateExplanation(parseCaseJson(path, readText(path), expected));
   compiled ??= compileSchema<Explanation>(SCHEMA, 'case', 'scenario');
   return { explanation: validateFile(path, content, compiled, expected) };
 }

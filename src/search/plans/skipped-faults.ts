@@ -61,6 +61,7 @@ export function withSkippedFaults(system: System, { run, result }: CheckedRun): 
   const { skipped, isUntested } = accountForFaults(system, run);
   const unfinished = whyUnfinished(run.plan.scenario?.steps ?? presetNamed(system, run.plan.preset).steps ?? [], run);
   const steps = [...describeMissedSteps(run, skipped), ...(unfinished === undefined ? [] : [unfinished])];
+  if (run.plan.scenario?.migrated !== undefined) steps.push(run.plan.scenario.migrated);
   if (skipped.length + steps.length === 0) return { run, result };
   const claimResult = {
     ...result.claimResult,

@@ -3,7 +3,7 @@ import type { Plan } from '../../definition/plan.ts';
 import { isExact } from '../../definition/systems/look-up.ts';
 import type { System } from '../../definition/systems/system.ts';
 import { deadlineIn, hasPassed } from '../../support/deadline.ts';
-import { writeOwnFile } from '../../support/own-files.ts';
+import { isOwnFile, keepCopy, writeOwnFile } from '../../support/own-files.ts';
 import { writingTo } from '../../support/write-atomically.ts';
 import { writeCase } from '../cases/case-file.ts';
 import { codeVersion } from '../cases/code-version.ts';
@@ -143,7 +143,7 @@ export class ShrinkJournal {
   readonly failures: ReadonlySet<string>;
   readonly #path: string;
 
-  /** Loads the existing journal if it is from the same search and code version. Otherwise starts a new journal. */
+  /** Loads the existing journal if it is from the same search and code version. Otherwise sets it aside. */
   constructor(path: string, plan: Plan, signature: Signature, codeVersion: string) {
     const header = JSON.stringify({
       format: 'capcheck-shrink-journal/1',
@@ -152,6 +152,7 @@ export class ShrinkJournal {
       signature,
     });
     const [first, ...lines] = existsSync(path) ? readFileSync(path, 'utf8').split('\n').slice(0, -1) : [];
+    if (first !== header && lines.length > 0 && isOwnFile(path, 'journal')) keepCopy(path);
     this.#path = path;
     this.failures = new Set(first === header ? lines : []);
     writeOwnFile(path, 'journal', [header, ...this.failures, ''].join('\n'));

@@ -58,7 +58,6 @@ describe('an ambush stays within the fault model', () => {
       ['duplication', 'reordering'],
       ['copied-message', 'held-message', 'reordering'],
     ],
-    [['selective-loss'], ['lost-message']],
   ] as const)('%j gives %j', (faults, kinds) => {
     expect(kindsIn(faultsOf(synodWith({ faults })))).toEqual(kinds);
   });
@@ -108,9 +107,4 @@ test('clock faults without any allowed error test nothing', () => {
     return accountForFaults(system, simulate(system, ambushOf(system, 1, 'clock-offset')));
   };
   expect([account(0).isUntested, account(5_000).isUntested]).toEqual([true, false]);
-});
-
-test('the names of version 1.2 keep working', () => {
-  expect(synodWith({ faults: ['leader-chase'] }).claim.faultModel.faults).toContain('partition');
-  expect(ambushOf(SYNOD, 1, 'musical-chairs').ambush).toEqual(ambushOf(SYNOD, 1).ambush);
 });
