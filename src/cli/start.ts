@@ -2,6 +2,7 @@ import { guardExitCode } from '../actions/guard-exit-code.ts';
 import { processTerminal } from '../report/terminal.ts';
 import { entryFile } from '../support/package-files.ts';
 import { onSlowStep } from '../support/slow-steps.ts';
+import { needsHeapGuard, runHeapGuarded } from './check/heap-guard.ts';
 
 // Enables source maps for modules loaded from here on, such as the models. To cover the shared chunk too, run Node with
 // --enable-source-maps. We don't do that by default, because it takes longer than checking a small history.
@@ -11,6 +12,7 @@ const argv = process.argv.slice(2);
 const terminal = processTerminal();
 onSlowStep((line) => terminal.err(`${line}\n`));
 await guardExitCode(terminal, argv, async () => {
+  if (needsHeapGuard(argv)) return runHeapGuarded(argv, terminal);
   // Imported here, so that the guard also catches errors during loading.
   const { runCli } = await import('./run-cli.ts');
   return runCli(argv, terminal, entryFile('models/index'));

@@ -1,4 +1,4 @@
-import type { History } from '../../history/history.ts';
+import { History } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.generated.ts';
 import type { Guarantee, HistoryFile } from '../core/guarantee.ts';
 import { MALFORMED_RESULTS } from '../core/operations/malformed-results.ts';
@@ -20,7 +20,8 @@ export function inferredIsolation(options: TransactionCheckOptions): Guarantee {
         'such as read=r,write=w, or select a --workload.',
     );
   };
-  const check = (history: History): Verdict => {
+  const check = (recorded: History): Verdict => {
+    const history = withRegisterKey(recorded);
     // An empty history is vacuous with any kind.
     const kind = history.invocations.length === 0 ? 'rw-register' : history.operations.reduce(refineKind, undefined);
     try {
@@ -62,6 +63,17 @@ export function inferredIsolation(options: TransactionCheckOptions): Guarantee {
       return check(await file.history());
     },
   };
+}
+
+/** Gives a key to the operations of a history of one register, which have none. Returns other histories unchanged. */
+function withRegisterKey(history: History): History {
+  const { operations, hasRealTime } = history;
+  const isKeyless = ({ process, f, key, value }: Operation): boolean =>
+    typeof process === 'string' ||
+    (key === undefined && (f === 'cas' || (['read', 'write'].includes(f) && !Array.isArray(value))));
+  if (!operations.every(isKeyless) || history.of('read', 'write').length === 0) return history;
+  const keyed = operations.map((one) => (typeof one.process === 'string' ? one : { ...one, key: 'register' }));
+  return new History(keyed, { hasRealTime, approximateTime: true });
 }
 
 /** The kind inferred so far: registers, until a transaction has a step other than a register read or write. */

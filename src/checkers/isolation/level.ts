@@ -129,7 +129,6 @@ const UNSUPPORTED: Readonly<Record<string, string>> = {
   'monotonic-snapshot-read': 'it is not implemented; snapshot-isolation is the next stronger level',
   'update-atomic': 'it is not implemented; parallel-snapshot-isolation is the next stronger level',
   linearizable: 'it applies to single operations: use the linearizability checker, or per-key-linearizable',
-  sequential: 'it applies to single operations: use strong-session-serializable for transactions',
 };
 
 /** Adya's and Elle's names, and common abbreviations. */
@@ -148,6 +147,9 @@ const SYNONYMS: Readonly<Record<string, string>> = {
   'pl-si': 'snapshot-isolation',
   'pl-ss': 'strict-serializable',
   'strong-serializable': 'strict-serializable',
+  // Lamport's sequential consistency, where each transaction is a single operation.
+  sequential: 'strong-session-serializable',
+  'sequential-consistency': 'strong-session-serializable',
   ru: 'read-uncommitted',
   rc: 'read-committed',
   rr: 'repeatable-read',

@@ -30,6 +30,7 @@ import type { Call, Spec } from './spec.ts';
 import { checkUntrusted } from './spec-hints/check-untrusted.ts';
 import { listHints, trustsHints } from './spec-hints/without-hints.ts';
 import { type SpecName, specOf } from './specs/catalog.ts';
+import { extendFor } from './specs/extra-operations.ts';
 import { isDefaultInitial, isReadOnly, isSameState, keyed } from './states.ts';
 
 /**
@@ -110,11 +111,13 @@ export const LINEARIZABILITY_OPTIONS: Schema<LinearizabilityOptions & { readonly
 
 /** @throws HistoryError for an operation, a value or an initial state that the spec does not know */
 export function checkColumns(
-  columns: Columns,
-  options: LinearizabilityOptions,
+  recorded: Columns,
+  given: LinearizabilityOptions,
   share: BudgetShare = WHOLE_BUDGET,
 ): LinearizabilityResult {
-  const spec = typeof options.spec === 'string' ? specOf(options.spec) : options.spec;
+  const named = typeof given.spec === 'string' ? specOf(given.spec) : given.spec;
+  const { columns, spec, fs } = extendFor(recorded, named, given.fs);
+  const options = fs === undefined ? given : { ...given, fs };
   const apart = withoutDrains(columns, spec);
   return apart === undefined
     ? checkWithRejections(columns, spec, options, share)

@@ -329,7 +329,7 @@ class ObjectChecker {
       ...(unknown === 0 ? [] : [`fewer operations of unknown outcome (now ${unknown})`]),
       'fewer concurrent clients per key',
     ];
-    const isBuiltIn = specNames.some((name) => specOf(name).step === this.#spec.step);
+    const isBuiltIn = specNames.some((name) => name === this.#spec.name || specOf(name).step === this.#spec.step);
     return [
       `${object}the ${budget} was exhausted; ${verified}${frontier}.`,
       ...(running === undefined || isBuiltIn ? [] : suggestDeclarations(running.model)),

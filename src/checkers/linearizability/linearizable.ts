@@ -16,6 +16,7 @@ import { REGISTER_ANOMALIES } from './linearizable-registers.ts';
 import { onlineLinearizability } from './online/online-linearizability.ts';
 import { rejectionsOf } from './rejections.ts';
 import { specOf } from './specs/catalog.ts';
+import { withExtraOperations } from './specs/extra-operations.ts';
 
 /** The options of {@link linearizable} that workloads pass on. */
 export const LINEARIZABLE_OPTIONS = ['initial', 'rejections', 'fs', 'stepBudget', 'memoryBytes'] as const;
@@ -59,7 +60,7 @@ export function linearizable(options: LinearizabilityOptions & { readonly indepe
   checkOptions('linearizable()', options, LINEARIZABILITY_OPTIONS);
   const { spec: given, independent = false, fs = [], rejections } = options;
   const spec = typeof given === 'string' ? specOf(given) : given;
-  const unknown = fs.find((f) => !spec.operations.includes(f));
+  const unknown = fs.find((f) => !withExtraOperations(spec, fs).operations.includes(f));
   if (unknown !== undefined) throw new UnknownNameError(`${spec.name} operation`, unknown, spec.operations);
   // Validate the `rejections` option now, before any history is read.
   rejectionsOf(spec, spec.initial, options);

@@ -38,6 +38,7 @@ import {
 import type { Call, Spec } from './spec.ts';
 import { trustsHints, withoutHints } from './spec-hints/without-hints.ts';
 import { specOf } from './specs/catalog.ts';
+import { extendFor } from './specs/extra-operations.ts';
 import { Fingerprint } from './state-equality.ts';
 import { isSameState, keyed, type KeyedState, StateNumbers, statesAfter } from './states.ts';
 import { chosenStates, verifyOrder } from './verify-order.ts';
@@ -77,13 +78,14 @@ export interface SecondOpinion {
  */
 export function checkWithPorcupine(history: History, options: PorcupineOptions): SecondOpinion {
   checkOptions('checkWithPorcupine()', options, LINEARIZABILITY_OPTIONS);
-  const spec = typeof options.spec === 'string' ? specOf(options.spec) : options.spec;
-  const recorded = columnsOf(history, { independent: options.independent ?? false });
+  const named = typeof options.spec === 'string' ? specOf(options.spec) : options.spec;
+  const all = columnsOf(history, { independent: options.independent ?? false });
+  const { columns: recorded, spec, fs } = extendFor(all, named, options.fs);
   const columns = withDefaults(withoutDrains(recorded, spec)?.columns ?? recorded, spec);
   const initial = initialOf(spec, options.initial);
-  const { partitions, ok, fail, info } = partitionCalls(columns, spec, options.fs);
+  const { partitions, ok, fail, info } = partitionCalls(columns, spec, fs);
   const rejections = rejectionsOf(spec, initial, options);
-  const observed = observeRejections(columns, spec, rejections, options.fs);
+  const observed = observeRejections(columns, spec, rejections, fs);
   const extended = withRejectedCalls(trustsHints(options) ? spec : withoutHints(spec, initial), rejections);
   const searched =
     observed.count === 0 ? partitions : partitionCalls(observed.columns, extended, observed.only).partitions;
@@ -105,7 +107,7 @@ export function checkWithPorcupine(history: History, options: PorcupineOptions):
     fail,
     info,
     keys: partitions.length,
-    ...exerciseOf(columns, spec, options.fs),
+    ...exerciseOf(columns, spec, fs),
     searchSteps: stepBudget - budget.stepsLeft,
     ...(observed.count > 0 && { rejections: observed.count }),
   };
@@ -113,7 +115,7 @@ export function checkWithPorcupine(history: History, options: PorcupineOptions):
     objects.map(({ operations }) => operations),
     objects.map(({ longestFirst }) => longestFirst),
   );
-  const vacuous = whyVacuous(spec, exercised, options, evidenceIn(columns, partitions, spec, initial, options.fs));
+  const vacuous = whyVacuous(spec, exercised, options, evidenceIn(columns, partitions, spec, initial, fs));
   const verdict = opinionOn(observed.columns, objects, exercised, extended, initial, vacuous);
   const warned = verdict.verdict === 'holds' && warnOfUnmatched(options, observed.errors, observed.otherErrors);
   return {

@@ -7,14 +7,15 @@ import type { ResultPart, Shape } from '../core/operations/signatures.ts';
 import { invalidValue } from '../core/operations/values.ts';
 
 const REQUESTS = 'steps ["send", partition, value] or ["poll"], where no value is a list';
-const RESULTS = 'steps ["send", partition, value | [offset, value]] or ["poll", { partition: [[offset, value], …] }]';
+const OFFSETS = 'where an offset is an integer below 2^53';
+const RESULTS = `steps ["send", partition, value | [offset, value]] or ["poll", { partition: [[offset, value], …] }], ${OFFSETS}`;
 
 const SENT: Shape = {
-  expected: '[offset, value]',
+  expected: `[offset, value], ${OFFSETS}`,
   fits: (sent) => isPlaced(sent) || (isPair(sent) && sent[0] === null),
 };
 const RECORDS: Shape = {
-  expected: 'a list of [offset, value] for each partition',
+  expected: `a list of [offset, value] for each partition, ${OFFSETS}`,
   fits: (records) => records === null || (Array.isArray(records) && records.every(isPlaced)),
 };
 

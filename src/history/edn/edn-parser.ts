@@ -1,5 +1,13 @@
 import { compareCanonically, NESTING_LIMIT } from '../canonical.ts';
-import { mapOf, parseCharacter, parseNumber, parseString, parseSymbolicNumber, qualifyKeys } from './edn-values.ts';
+import {
+  mapOf,
+  parseCharacter,
+  parseNumber,
+  parseString,
+  parseSymbolicNumber,
+  qualifyKeys,
+  taggedOf,
+} from './edn-values.ts';
 import { HistoryError, show } from '../history-error.ts';
 
 /** Returned instead of a form. */
@@ -189,7 +197,7 @@ export class EdnParser {
     if (tag.startsWith('#')) return this.#numberNamed(tag.slice(1));
     if (tag.startsWith(':')) return this.#namespacedMap(tag.replace(/^::?/, ''));
     if (!/^[A-Za-z]/.test(tag)) throw this.fail(`#${show(tag)} is not a tag`);
-    return { [`#${tag}`]: this.#form(`the value of #${tag}`) };
+    return taggedOf(tag, this.#form(`the value of #${tag}`));
   }
 
   #numberNamed(name: string): unknown {

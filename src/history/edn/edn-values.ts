@@ -1,11 +1,18 @@
 import { canonicalText, compareCanonically, setOwn } from '../canonical.ts';
+import { parseDate } from '../dates.ts';
 
 const SMALL_INTEGER = /^-?[1-9]\d{0,14}$/;
 const INTEGER = /^[+-]?(?:0|[1-9]\d*)N?$/;
 const HEXADECIMAL = /^0x[\da-f]+$/i;
 const FLOAT = /^[+-]?(?:0|[1-9]\d*)(?:\.\d*)?(?:e[+-]?\d+)?$/i;
-const DECIMAL = /^[+-]?(?:0|[1-9]\d*)(?:\.\d*)?(?:e[+-]?\d+)?M$/i;
+const DECIMAL = /^([+-]?(?:0|[1-9]\d*))(?:\.(\d*))?(?:e([+-]?\d+))?M$/i;
 const RATIO = /^[+-]?\d+\/[1-9]\d*$/;
+
+/** A decimal that would need more zeros than this is written with an exponent. */
+const MAX_ZEROS = 100;
+
+/** Clojure completes an instant such as `#inst "2020-03"` with the rest of this. */
+const START_OF_YEAR = 'yyyy-01-01T00:00';
 
 const namedCharacters: Readonly<Record<string, string>> = {
   newline: '\n',
@@ -20,7 +27,7 @@ const escapes: Readonly<Record<string, string>> = { n: '\n', t: '\t', r: '\r', b
 
 /**
  * Parses a number. Integers beyond 2^53 become `bigint`. Numbers without an exact representation stay text with a tag:
- * `{"#ratio": "1/3"}`, `{"#decimal": "1.50"}`.
+ * `{"#ratio": "1/3"}`, `{"#decimal": "1.5"}`.
  *
  * @returns an infinity for a number that is too large; `undefined` if the text is not a number
  */
@@ -28,10 +35,42 @@ export function parseNumber(token: string): unknown {
   if (SMALL_INTEGER.test(token)) return Number(token);
   if (INTEGER.test(token)) return parseInteger(token.endsWith('N') ? token.slice(0, -1) : token);
   if (FLOAT.test(token)) return Number(token);
-  if (DECIMAL.test(token)) return { '#decimal': token.slice(0, -1) };
+  const [, whole, fraction = '', exponent = 0] = DECIMAL.exec(token) ?? [];
+  if (whole !== undefined) return decimalOf(BigInt(whole + fraction), Number(exponent) - fraction.length);
   if (RATIO.test(token)) return { '#ratio': token };
   if (HEXADECIMAL.test(token)) return parseInteger(token);
   return undefined;
+}
+
+/** The decimal `unscaled` × 10^`exponent`. As in Clojure, its scale doesn't matter: 1.50M equals 1.5M. */
+export function decimalOf(unscaled: bigint, exponent: number): object {
+  if (unscaled === 0n) return { '#decimal': '0' };
+  const sign = unscaled < 0n ? '-' : '';
+  const padded = String(unscaled).slice(sign.length);
+  const digits = padded.replace(/(?<!0)0+$/, '');
+  const power = exponent + padded.length - digits.length;
+  return { '#decimal': sign + decimalText(digits, power) };
+}
+
+function decimalText(digits: string, power: number): string {
+  if (Math.abs(power) > MAX_ZEROS) return `${digits}e${power}`;
+  if (power >= 0) return digits + '0'.repeat(power);
+  const padded = digits.padStart(1 - power, '0');
+  return `${padded.slice(0, power)}.${padded.slice(power)}`;
+}
+
+/** Converts `#tag value`. Equal instants and equal UUIDs get the same text, since EDN compares what they stand for. */
+export function taggedOf(tag: string, value: unknown): object {
+  if (tag === 'uuid' && typeof value === 'string') return { '#uuid': value.toLowerCase() };
+  if (tag === 'inst' && typeof value === 'string') return { '#inst': inUtc(value) };
+  return { [`#${tag}`]: value };
+}
+
+function inUtc(instant: string): string {
+  const date = parseDate(instant + START_OF_YEAR.slice(instant.length));
+  if (date === undefined) return instant;
+  const fraction = date.fraction.replace(/(?<!0)0+$/, '').padEnd(3, '0');
+  return new Date(1000 * date.seconds).toISOString().replace(/000Z$/, `${fraction}Z`);
 }
 
 function parseInteger(digits: string): number | bigint {

@@ -1,6 +1,6 @@
 import { utf8Of, viewOf } from '../bytes.ts';
 import { compareCanonically, narrow, setOwn } from '../canonical.ts';
-import { mapOf } from '../edn/edn-values.ts';
+import { decimalOf, mapOf, taggedOf } from '../edn/edn-values.ts';
 import { HistoryError } from '../history-error.ts';
 
 /** A struct without a built-in type: its tag and its fields. */
@@ -54,7 +54,7 @@ export class FressianReader {
     if (code < 0xa0) return this.#priority[code - 0x80];
     if (code < 0xb0) return this.#struct(this.#structs[code - 0xa0]!);
     if (code >= 0xd0 && code < 0xd8) return hexOf(this.#take(code - 0xd0));
-    if (code >= 0xda && code < 0xe2) return utf8Of(this.#take(code - 0xda));
+    if (code >= 0xda && code < 0xe2) return stringOf(this.#take(code - 0xda));
     if (code >= 0xe4 && code < 0xec) return this.#list(code - 0xe4);
     return this.#readNamed(code);
   }
@@ -73,13 +73,17 @@ export class FressianReader {
       case 0xc1:
         return (this.read() as unknown[]).sort(compareCanonically);
       case 0xc3:
+        return taggedOf('uuid', String(this.read()).replace(/(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-'));
       case 0xc4:
+        return taggedOf('regex', this.read());
       case 0xc5:
         return this.read();
       case 0xc6:
         return narrow(signed(String(this.read())));
+      case 0xc7:
+        return decimalOf(signed(String(this.read())), -Number(this.read()));
       case 0xc8:
-        return { '#inst': new Date(Number(this.read())).toISOString() };
+        return taggedOf('inst', new Date(Number(this.read())).toISOString());
       case 0xc9:
       case 0xca: {
         const namespace = this.read() as string | null;
@@ -95,12 +99,14 @@ export class FressianReader {
       case 0xce:
         this.read();
         return this.read();
+      case 0xd8:
+        return hexOf(this.#take(Number(this.read()))) + String(this.read());
       case 0xd9:
         return hexOf(this.#take(Number(this.read())));
       case 0xe2:
-        return utf8Of(this.#take(Number(this.read()))) + String(this.read());
+        return stringOf(this.#take(Number(this.read()))) + String(this.read());
       case 0xe3:
-        return utf8Of(this.#take(Number(this.read())));
+        return stringOf(this.#take(Number(this.read())));
       case 0xec:
         return this.#list(Number(this.read()));
       case 0xed:
@@ -176,6 +182,18 @@ export class FressianReader {
   #struct({ tag, size }: { readonly tag: string; readonly size: number }): unknown {
     return this.#takeStruct({ tag, fields: this.#list(size) });
   }
+}
+
+/** Fressian's strings are UTF-8, except that each half of a surrogate pair is encoded on its own, in three bytes. */
+function stringOf(bytes: Uint8Array): string {
+  let text = '';
+  let start = 0;
+  for (let at = bytes.indexOf(0xed); at >= 0; at = bytes.indexOf(0xed, start)) {
+    const unit = 0xd000 | ((bytes[at + 1]! & 0x3f) << 6) | (bytes[at + 2]! & 0x3f);
+    text += utf8Of(bytes.subarray(start, at)) + String.fromCharCode(unit);
+    start = at + 3;
+  }
+  return text + utf8Of(bytes.subarray(start));
 }
 
 function hexOf(bytes: Uint8Array): string {

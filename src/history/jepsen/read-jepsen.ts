@@ -23,8 +23,8 @@ const WITH_FUNCTION = /^\S+\s+\S+\s+\S/;
 const FIELDS = ['process', 'type', 'f', 'value'];
 
 /**
- * Reads `history.txt`: each line has process, type, f and value in EDN, and optionally an error. The error of a `fail`
- * or `info` may be unquoted text that continues over further lines, which are skipped.
+ * Reads `history.txt`: each line has process, type, f and value in EDN, and optionally an error. The error may be
+ * unquoted text that continues over further lines, which are skipped.
  */
 export function readJepsenText(chunks: AsyncIterable<Uint8Array>, sink: RecordSink): Promise<void> {
   let isInError = false;
@@ -36,7 +36,7 @@ export function readJepsenText(chunks: AsyncIterable<Uint8Array>, sink: RecordSi
     const { record, message } = parseOperation(text, line);
     // Any error text may continue on the next line, even if its first line happens to be valid EDN. Only a lone keyword
     // is known to be complete.
-    isInError = message !== undefined && hasError(record) && !/^:\S+$/.test(message);
+    isInError = message !== undefined && !/^:\S+$/.test(message);
     sink(record, line);
   });
 }
@@ -74,7 +74,7 @@ export async function readJepsenLog(chunks: AsyncIterable<Uint8Array>, sink: Rec
 
 interface ParsedOperation {
   readonly record: Readonly<Record<string, unknown>>;
-  /** The text after the value. */
+  /** The text after the value, if it may be unquoted. */
   readonly message?: string;
 }
 
@@ -95,13 +95,18 @@ function parseOperation(text: string, line: number): ParsedOperation {
   const message = text.slice(source.position);
   if (message === '') return { record };
   const form = parseWhole(message);
-  const error = form === undefined && hasError(record) ? message : form;
-  if (error === undefined)
-    throw new HistoryError('is not a single EDN form; only the error of a fail or info may be unquoted text', {
-      line,
-      field: 'error',
-    });
-  return { record: { ...record, error }, message };
+  // Jepsen prints an error of any type of operation, after a tab. Without one, more text is likely a damaged value.
+  const mayBeUnquoted = hasError(record) || text[source.position - 1] === '\t';
+  if (mayBeUnquoted) return { record: { ...record, error: form === undefined ? message : form }, message };
+  if (form === undefined)
+    throw new HistoryError(
+      'is not a single EDN form; an unquoted error follows a tab, or the value of a fail or info',
+      {
+        line,
+        field: 'error',
+      },
+    );
+  return { record: { ...record, error: form } };
 }
 
 function hasError({ type }: ParsedOperation['record']): boolean {

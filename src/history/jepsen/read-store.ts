@@ -1,4 +1,6 @@
 import { allBytes, copyOf, crc32, viewOf } from '../bytes.ts';
+import { compareCanonically } from '../canonical.ts';
+import { taggedOf } from '../edn/edn-values.ts';
 import type { RecordSink } from '../format.ts';
 import { HistoryError } from '../history-error.ts';
 import { FressianReader, type Struct } from './fressian.ts';
@@ -105,12 +107,30 @@ class Store {
 
 const OPERATION_FIELDS = ['index', 'time', 'type', 'process', 'f', 'value'];
 
+/** Converts the types of Clojure and Jepsen (jepsen/store/fressian.clj) as `EdnParser` converts their printed forms. */
 function takeStruct({ tag, fields }: Struct): unknown {
-  if (tag === 'jepsen.history.Op') {
-    const [extra = null] = fields.slice(OPERATION_FIELDS.length) as readonly (object | null)[];
-    return { ...Object.fromEntries(OPERATION_FIELDS.map((name, at) => [name, fields[at]])), ...extra };
+  const [first, second] = fields;
+  switch (tag) {
+    case 'jepsen.history.Op': {
+      const [extra = null] = fields.slice(OPERATION_FIELDS.length) as readonly (object | null)[];
+      return { ...Object.fromEntries(OPERATION_FIELDS.map((name, at) => [name, fields[at]])), ...extra };
+    }
+    case 'block-ref':
+      return new BlockReference(Number(first));
+    case 'persistent-hash-set':
+    case 'persistent-sorted-set':
+      // Jepsen writes the set as a `seq`, which is nil if it is empty.
+      return ((first ?? []) as readonly unknown[]).toSorted(compareCanonically);
+    case 'char':
+      return String.fromCharCode(Number(first));
+    case 'ratio':
+      return taggedOf('ratio', fields.join('/'));
+    case 'instant':
+      return taggedOf('inst', first);
+    case 'record':
+      return taggedOf(String(first), second);
+    default:
+      // A vector stores its items in one list field. An independent tuple has two fields.
+      return fields.length === 1 ? first : fields;
   }
-  if (tag === 'block-ref') return new BlockReference(Number(fields[0]));
-  // Vectors, sets and similar types store their items in one list field. An independent tuple has two fields.
-  return fields.length === 1 ? fields[0] : fields;
 }

@@ -71,8 +71,16 @@ export function explainCore(
       ? sentence`${citeRow(subhistory.overwrite.row)} overwrites the effect of all operations before it`
       : describeStart(subhistory, windowStart, shown(statesOf(subhistory.roots))),
   ];
-  for (const [i, call] of passed.entries())
-    steps.push(sentence`after ${name(call)}, the state is ${shown(statesOf(rootsAfter(i + 1)))}`);
+  // Calls are listed as they return. The state need not be the result of a call that took effect before another one.
+  const afterReturn = (i: number, comma: Sentence): Sentence => {
+    const call = passed[i]!;
+    const early = rootsAfter(i).filter(({ done }) => done.includes(calls.indexOf(call)));
+    if (early.length === 0) return sentence`after ${name(call)}${comma}`;
+    const perhaps = early.length === rootsAfter(i).length ? sentence`` : sentence`perhaps `;
+    return sentence`when ${name(call)} returns, ${perhaps}having taken effect earlier,`;
+  };
+  for (const i of passed.keys())
+    steps.push(sentence`${afterReturn(i, sentence`,`)} the state is ${shown(statesOf(rootsAfter(i + 1)))}`);
   steps.push(
     sentence`${name(failing)} is impossible in ${states.length === 1 ? sentence`that state` : sentence`each of these states`}`,
   );
@@ -94,9 +102,8 @@ export function explainCore(
     else steps.push(sentence`${pending}, and leads to ${shown([...after])}, which does not explain the result either`);
   });
   steps.push(...describeSpent(subhistory, citeRow, table, failing.klass, states));
-  const last = passed.at(-1);
-  const previous = last === undefined ? windowStart : name(last);
-  const when = previous === undefined ? describeInitially(subhistory) : sentence`after ${previous}`;
+  const atStart = windowStart === undefined ? describeInitially(subhistory) : sentence`after ${windowStart}`;
+  const when = rank === 0 ? atStart : afterReturn(rank - 1, sentence``);
   const kept = keptValues(subhistory);
   const { result } = model.callOfClass(failing.klass);
   const part = Array.isArray(result) ? sentence`it returned ${citeState(result)}, but ` : sentence``;

@@ -2,9 +2,10 @@ import type { Verdict } from '../../../checkers/core/verdict.ts';
 import type { Core, CoreOperation, LinearizationCertificate } from '../../../checkers/linearizability/certificate.ts';
 import { stateAsData } from '../../../checkers/linearizability/explain/cite-call.ts';
 import { linearizableRegisters, REGISTER_SPEC } from '../../../checkers/linearizability/linearizable-registers.ts';
-import { withRejectedCalls } from '../../../checkers/linearizability/rejections.ts';
+import { invokedName, withRejectedCalls } from '../../../checkers/linearizability/rejections.ts';
 import type { Spec } from '../../../checkers/linearizability/spec.ts';
 import { type SpecName, specOf } from '../../../checkers/linearizability/specs/catalog.ts';
+import { withExtraOperations } from '../../../checkers/linearizability/specs/extra-operations.ts';
 import { keyed, StateNumbers } from '../../../checkers/linearizability/states.ts';
 import type { History, Invocation } from '../../../history/history.ts';
 import type { CaseView } from '../case/case-view.ts';
@@ -59,7 +60,8 @@ function violationOf(
   given: SpecName | Spec,
   endNanos: number,
 ): Linearization | undefined {
-  const spec = typeof given === 'string' ? specOf(given) : given;
+  const names = core.operations.map(({ f }) => invokedName(f));
+  const spec = withExtraOperations(typeof given === 'string' ? specOf(given) : given, names);
   const exploration = exploreCore(
     core,
     core.rejections === undefined ? spec : withRejectedCalls(spec, core.rejections),

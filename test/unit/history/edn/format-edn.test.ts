@@ -59,10 +59,10 @@ test.each<[unknown, string]>([
   [{ a: 1, 'b/c': 2, 10: 3, '-7': 4, 'two words': 5, '-0': 6 }, '{10 3, :a 1, :b/c 2, -7 4, "two words" 5, "-0" 6}'],
   // As an integer it would come back as another key: objects have none beyond 2^53.
   [{ '12345678901234567890': 1 }, '{"12345678901234567890" 1}'],
-  [{ '#inst': '2020' }, '#inst "2020"'],
+  [{ '#inst': '2020-01-01T00:00:00.000Z' }, '#inst "2020-01-01T00:00:00.000Z"'],
   [{ '#ratio': '1/3' }, '1/3'],
   [{ '#ratio': '-1/3' }, '-1/3'],
-  [{ '#decimal': '1.50' }, '1.50M'],
+  [{ '#decimal': '1.5' }, '1.5M'],
   [{ '#number': 'NaN' }, '##NaN'],
   [{ '#number': '-Infinity' }, '##-Inf'],
   [{ '#map': [[[1], 2]] }, '{[1] 2}'],

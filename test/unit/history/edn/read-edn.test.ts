@@ -12,7 +12,7 @@ async function read(text: string, chunkBytes = 64): Promise<[unknown, number][]>
 const maps: [unknown, number][] = [
   [{ a: 'ü;]' }, 2],
   [{ b: ['c', 12] }, 4],
-  [{ c: { '#inst': '2020' } }, 5],
+  [{ c: { '#inst': '2020-01-01T00:00:00.000Z' } }, 5],
   [{ d: 'two\nlines' }, 5],
   [{ '#e': 1, f: 2 }, 7],
 ];

@@ -67,8 +67,8 @@ describe('readJepsenText', () => {
     ['\n0\t:ok\t:read\t[1 2\n', 'HistoryError: line 2: "[" is not closed before the end of the file'],
     ['\n0\t:info\t:read\t]\n', 'HistoryError: line 2: unmatched closing bracket'],
     ...['invoke', 'ok'].map((type) => [
-      `0\t:${type}\t:read\t1\t2\t3\n`,
-      'HistoryError: line 1, field "error": is not a single EDN form; only the error of a fail or info may be unquoted text',
+      `0 :${type} :read 1 2 3\n`,
+      'HistoryError: line 1, field "error": is not a single EDN form; an unquoted error follows a tab, or the value of a fail or info',
     ]),
   ])('%j is rejected', async (text, error) => {
     expect(await rejectionOf(read(readJepsenText, text))).toBe(error);

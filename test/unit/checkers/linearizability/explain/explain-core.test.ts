@@ -99,7 +99,7 @@ describe('a stale read cites the operation that made it impossible', () => {
     [
       'none, if several did together',
       ['0 invoke write 1', '1 invoke cas [1,2]', '1 ok cas [1,2]', '0 ok write 1'],
-      "client 3's read → 1 (operation 4) is impossible: after client 0's write 1 (operation 0) the state can only be 2, and no pending operation explains the result",
+      "client 3's read → 1 (operation 4) is impossible: when client 0's write 1 (operation 0) returns, having taken effect earlier, the state can only be 2, and no pending operation explains the result",
     ],
   ])('%s', (_what, lines, message) => {
     expect(explained('cas-register', [...lines, '3 invoke read', '3 ok read 1'])[0]).toBe(message);
