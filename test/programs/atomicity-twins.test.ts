@@ -6,6 +6,7 @@ import { IS_RELEASE } from '../helpers/scale.ts';
 /** One for each way of scheduling. */
 const SAMPLE = [
   'aborted-poll',
+  'billing',
   'cold-cache',
   'concurrent-batch',
   'deadlock-500',
@@ -13,6 +14,7 @@ const SAMPLE = [
   'job-crash',
   'job-dies',
   'late-lost-update',
+  'marked-early',
   'opened-poll',
   'poller-request',
   'procedure-writes-first',

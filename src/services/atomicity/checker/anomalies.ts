@@ -26,7 +26,7 @@ export const ANOMALIES: Readonly<Record<AnomalyKind, string>> = {
   'failed-but-applied': 'A request reported a failure, but still took effect.',
   'unexpected-error': 'A request failed with an error that does not occur when the requests run one at a time.',
   'wrong-reply': 'No serial order produces both this reply and the stored rows.',
-  'repeated-effect': 'A client retried a failed request, and an effect outside the stores happened twice.',
+  'repeated-effect': 'A failed request or job was retried, and an effect outside the stores happened twice.',
   'failed-job': 'A job failed although nothing ran at the same time, and no fault was injected.',
   'broken-invariant': "One of the test's invariants did not hold at the end of a trial.",
   'not-atomic': 'The requests ended in a state that no serial order produces.',
@@ -41,7 +41,8 @@ export const FIXES: Readonly<Partial<Record<AnomalyKind, string>>> = {
   'lost-write': 'Return an error to the client when the write fails.',
   'partial-write': 'Put the writes in one transaction, and send an idempotency key with calls to other services.',
   'repeated-write': 'Give the write an id, and make the receiver ignore ids that it has already seen.',
-  'repeated-effect': 'Let the client send an idempotency key, and pass it on to the service that performs the effect.',
+  'repeated-effect':
+    'Give all attempts the same idempotency key, and pass it on to the service that performs the effect.',
   'double-success': 'Lock the row before checking it, or make the check a condition of the write.',
   'failed-but-applied': 'Put the check and the writes in one transaction, and roll it back on failure.',
   'unexpected-error': 'Prevent the conflict with a lock or an upsert, retry on conflict, or reply with 409.',

@@ -5,6 +5,7 @@ import type { AnomalyKind } from './anomalies.ts';
 import { CallLog, includes } from './call-log.ts';
 import { compareRows, type Difference, differingTables, inData, unchanged } from './differences.ts';
 import { type Experiment, isRequest, ordersAlone } from './experiment.ts';
+import { isExtraEffectOfJob } from './lost-calls.ts';
 import { areAlike } from './masks.ts';
 import { cellAfter, type MaskedRow } from './outcome.ts';
 import type { Specification, TrialComparison } from './specification.ts';
@@ -27,13 +28,17 @@ interface Side {
 
 type Sides = readonly [Side, Side];
 
-export function classify({ trial, differences: all }: TrialComparison, specification: Specification): Classification {
+export function classify(comparison: TrialComparison, specification: Specification): Classification {
+  const { trial, serial, differences: all } = comparison;
   const { experiment, calls = [] } = trial;
   const differences = all.filter((one) => !isFlaw(one));
   const flaw = all.find(isFlaw);
   if (flaw !== undefined && differences.length === 0) return { kind: flaw.damage, table: flaw.table, calls: [] };
   const data = inData(differences);
   if (data.length === 0) return diagnoseReplies(differences, calls);
+  const { table } = data[0]!;
+  if (isExtraEffectOfJob(comparison) && serial.changes.some((change) => change.table === table))
+    return { kind: 'repeated-effect', table, calls: [] };
   const log = new CallLog(calls);
   const found =
     experiment.kind === 'race'

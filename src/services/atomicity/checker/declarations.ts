@@ -4,7 +4,7 @@ import { CallLog, isDenied } from './call-log.ts';
 import { placesOf } from './differences.ts';
 import { isRequest, operationsOf } from './experiment.ts';
 import type { Finding } from './findings.ts';
-import { isLostEffect, lostCallOfJob, mayBeSkippedNumber } from './lost-calls.ts';
+import { isExtraEffectOfJob, isLostEffect, lostCallOfJob, mayBeSkippedNumber } from './lost-calls.ts';
 import { cellAfter } from './outcome.ts';
 
 /** Returns a sentence with the line of code that accepts a finding, if a correct service may have that finding. */
@@ -19,6 +19,8 @@ export function declarationFor(finding: Finding): string | undefined {
     : 'store it in the same transaction, and let a worker send it (an outbox)';
   if (isLostEffect(finding))
     return `If the effect must not be lost, ${remedy}. If you can do without ${places}, add ${entries('may be lost')} to "accept".`;
+  if (isExtraEffectOfJob(finding))
+    return `If the effect must happen only once, send it with an id that the receiver remembers (an idempotency key). If one more ${places} is harmless, add ${entries('may be repeated')} to "accept".`;
   if (mayBeSkippedNumber(finding))
     return `If the retry only skipped a number, and ${places} hold no amounts, add ${entries('may have gaps')} to "accept".`;
   const [skip] = specification.unacceptedSkipsIn(trial);

@@ -5,7 +5,7 @@ import { claimEndOf, claimOf, itemEndsOf, skippedLockOf } from './claims.ts';
 import { type Difference, rowOf } from './differences.ts';
 import { faultOf, isJob, isPoll, kindOf } from './experiment.ts';
 import { isFailedJob } from './flaws.ts';
-import { isMissingEffect, lostCallOfJob } from './lost-calls.ts';
+import { isLost, isMissingEffect, lostCallOfJob } from './lost-calls.ts';
 import { cellAfter, isReplyTable, type TrialOutcome } from './outcome.ts';
 import {
   FINISHED_JOBS,
@@ -114,10 +114,6 @@ export const EXCEPTIONS: readonly Exception[] = [
   {
     name: 'a queue recorded an interrupted job',
     allowsDifference: (difference, { trial, serial }) => isQueueRecord(difference, trial, serial),
-  },
-  {
-    name: 'an interrupted job repeated an effect',
-    allowsDifference: (difference, { trial, serial }) => isExtraEffect(difference, trial, serial),
   },
   {
     name: 'an interrupted job still owes an effect',
@@ -234,6 +230,7 @@ function isUndoneWork({ table, column, actual }: Difference, trial: Trial, seria
     !claim.includes(call) &&
     planned.some(({ name }) => name === call.name) &&
     serial.changes.some((change) => includes(call.writes, change.table) && !isQueue(change.table, claim));
+  if (isClaimFinal(trial, lost, planned)) return false;
   const isListed = trial.changes.some((change) => mayBeInterruptedJob(change, serial));
   if (!isListed && new CallLog(trial.calls!).writesOf(lost.actor).some(isWork)) return false;
   // An error handler may record the failure, but not compensate for work that was never done.
@@ -246,6 +243,17 @@ function isUndoneWork({ table, column, actual }: Difference, trial: Trial, seria
   return includes(written, table) || written.includes('*');
 }
 
+/** Whether a job committed a claim that also marks its work as done, so that nothing shows the work to be missing. */
+function isClaimFinal(trial: Trial, lost: TrialCall, planned: readonly TrialCall[]): boolean {
+  const claim = claimOf(trial, lost.actor);
+  const marks = new CallLog(trial.calls!).writesOf(lost.actor).filter((call) => claim.includes(call));
+  const later = planned.filter((call) => !claim.some(({ name }) => name === call.name));
+  // A script may write to any table of its store.
+  const mayComplete = ({ to, kind, writes }: TrialCall): boolean =>
+    kind === 'write' && to === marks[0]?.to && (writes.length === 0 || writes.some((table) => isQueue(table, marks)));
+  return marks.length > 0 && !later.some(mayComplete) && !trial.changes.some(({ table }) => table.startsWith(JOBS));
+}
+
 /**
  * Whether a difference is only in an interrupted job's records: the table that it claimed work from, or a new row
  * written only by its error handler. If a retry completed the job, the columns that record completion must still match.
@@ -253,31 +261,21 @@ function isUndoneWork({ table, column, actual }: Difference, trial: Trial, seria
 function isQueueRecord(difference: Difference, trial: Trial, serial: Trial): boolean {
   const { table, column } = difference;
   const position = faultOf(trial.experiment)?.actor;
-  const faulty = trial.calls?.find(({ fate }) => fate === 'lost' || fate === 'slow');
+  const faulty = trial.calls?.find((call) => isLost(call) || call.fate === 'slow');
   if (position === undefined || faulty === undefined || !isJob(trial.actors[position]!)) return false;
   const claim = claimOf(trial, position);
   const work = jobCallsOf(serial).filter((call) => !claim.some(({ name }) => name === call.name));
   if (isQueue(table, claim)) {
     const isResult = column === undefined || work.some(({ assigns = [] }) => includes(assigns, column.split('.')[0]!));
-    return !isResult || (faulty.fate === 'lost' && !isRedone(faulty, trial, serial));
+    return !isResult || (isLost(faulty) && !isRedone(faulty, trial, serial));
   }
   const writers = trial.calls!.filter(({ writes }) => includes(writes, table));
   const isErrorLog =
-    faulty.fate === 'lost' &&
+    isLost(faulty) &&
     rowOf(difference).change.before === null &&
     writers.some(({ turn }) => turn > faulty.turn) &&
     !serial.calls?.some(({ writes }) => includes(writes, table));
   return mayBeInterruptedJob(rowOf(difference).change, serial) || isErrorLog;
-}
-
-/**
- * An effect cannot be committed atomically with its record, so an interrupted job may repeat its usual effects.
- * Other effects, such as an alert, are allowed only if the job gives up.
- */
-function isExtraEffect({ table, damage }: Difference, trial: Trial, serial: Trial): boolean {
-  const lost = lostCallOfJob(trial);
-  if (lost === undefined || !isEffect(table) || damage !== 'extra-row') return false;
-  return serial.changes.some((change) => change.table === table) || !isRedone(lost, trial, serial);
 }
 
 /**
@@ -294,6 +292,13 @@ function isStillOwed(trial: Trial, serial: Trial): boolean {
   // Some queues retry a job by scheduling it again.
   const isQueued = keptJobsOf(trial).some(isFailedJob) || keptJobsOf(trial).length > keptJobsOf(serial).length;
   return isQueued || (isPoll(job) && job.isAborted === true && !isRedone(lost, trial, serial));
+}
+
+/** Whether an interrupted job has caused an effect, and its retry, which may repeat that effect, is still to come. */
+export function awaitsRetry(trial: Trial, serial: Trial): boolean {
+  const lost = lostCallOfJob(trial);
+  if (lost === undefined || !trial.actors[lost.actor]!.hasEffects || isRedone(lost, trial, serial)) return false;
+  return trial.changes.some((change) => change.after !== null && jobStateOf(change) === 'retrying');
 }
 
 /** If the serial run also leaves jobs waiting, they are part of the result and must not be lost or duplicated. */

@@ -4,6 +4,7 @@ import type { CopyAnalysis, TestAnalysis } from './analysis.ts';
 import { combinationsOf } from './combinations.ts';
 import { describeIdleOperations, describeUnraced } from './coverage.ts';
 import { placesOf } from './differences.ts';
+import { awaitsRetry } from './exceptions.ts';
 import { nameExperiment, operationsOf, type Experiment, waitMillisOf } from './experiment.ts';
 import { isRandom } from './findings.ts';
 import { knownAmong, splitByField } from './known-damage.ts';
@@ -52,6 +53,7 @@ function gapsIn(analysis: CopyAnalysis): readonly string[] {
         `${nameExperiment(order)} writes only generated values, so a lost update would go unnoticed. Return the data in its reply, or add ${table}.${column} to "accept"`,
     ),
     ...describeUnconfirmed(analysis),
+    ...describeAwaitedRetries(analysis),
     ...describeIdleOperations(analysis),
     ...describeUnraced(analysis),
   ];
@@ -119,7 +121,6 @@ function describeUnstable(specification: Specification): readonly string[] {
   return [...unstable.values()];
 }
 
-/** Reports unconfirmed differences. One that occurred only once is skipped, since a rare job may have caused it. */
 function describeUnconfirmed({ different, findings, specification }: CopyAnalysis): readonly string[] {
   const reported = new Set(findings.flatMap(({ trial, warning }) => (warning ? [] : nameExperiment(trial.experiment))));
   return different.flatMap(([one, again]) => {
@@ -129,13 +130,21 @@ function describeUnconfirmed({ different, findings, specification }: CopyAnalysi
       return [
         `${name} differed from all serial orders, but could not be confirmed. The waits add up, so let sessions from "setup" last a day`,
       ];
-    if (again === undefined) return [];
-    const places = placesOf(again.differences).join(', ');
-    if (isRandom(again, specification)) return [`${name} ${describeVariation(places)}`];
+    const places = placesOf((again ?? one!).differences).join(', ');
+    if (again !== undefined && isRandom(again, specification)) return [`${name} ${describeVariation(places)}`];
     return [
       `${name} differed from all serial orders in ${places}, but too rarely to confirm a finding. Try another seed`,
     ];
   });
+}
+
+function describeAwaitedRetries({ compared }: CopyAnalysis): readonly string[] {
+  return compared
+    .filter(({ trial, serial }) => awaitsRetry(trial, serial))
+    .map(
+      ({ trial }) =>
+        `${nameExperiment(trial.experiment)}: the job caused an effect that its retry may repeat, but the retry did not run. Set "repairMillis" higher than its delay`,
+    );
 }
 
 /** Why the runs of a serial order cannot serve as a specification; undefined if they can. */

@@ -1,4 +1,4 @@
-// Two common results of a lost call. Both are findings, and their shape decides only which serial order shows them.
+// Common results of a lost call. They are findings, and their shape decides only which serial order shows them.
 import { isEffect } from '../../../history/effects.ts';
 import { includes } from './call-log.ts';
 import { type Difference, inData } from './differences.ts';
@@ -20,6 +20,12 @@ export function isLostEffect({ trial, serial, differences }: Mismatch): boolean 
   return differences.some(isMissingEffect) && differences.every((one) => isMissingEffect(one) || isOfJob(one));
 }
 
+/** Whether a job was interrupted, and the only difference is that effects happened too often. */
+export function isExtraEffectOfJob({ trial, differences }: Mismatch): boolean {
+  const isExtra = ({ table, damage }: Difference): boolean => isEffect(table) && damage === 'extra-row';
+  return lostCallOfJob(trial) !== undefined && differences.every(isExtra);
+}
+
 /** Whether a request failed, and only values differ, both in an old row (the counter) and in a new one. */
 export function mayBeSkippedNumber({ trial, differences }: Mismatch): boolean {
   if (!hasFailedAfterLostCall(trial) || differences.some(({ column }) => column === undefined)) return false;
@@ -38,7 +44,12 @@ export function omitsInterruptedRequest({ trial, serial }: Mismatch): boolean {
 }
 
 export function lostCallOfJob({ calls, actors }: Trial): TrialCall | undefined {
-  return calls?.find(({ fate, actor }) => fate === 'lost' && isJob(actors[actor]!));
+  return calls?.find((call) => isLost(call) && isJob(actors[call.actor]!));
+}
+
+/** Whether the connection was reset before the call or in place of its reply. The sender cannot tell which. */
+export function isLost({ fate }: Pick<TrialCall, 'fate'>): boolean {
+  return fate === 'lost' || fate === 'reply-lost';
 }
 
 function hasFailedAfterLostCall(trial: Trial): boolean {

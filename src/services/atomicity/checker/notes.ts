@@ -2,14 +2,13 @@
 import { countOf } from '../../../history/text/plain-text.ts';
 import { groupBy } from '../../../support/group-by.ts';
 import { covers, nameEntry } from './accept.ts';
-import type { CopyAnalysis, TestAnalysis } from './analysis.ts';
+import type { TestAnalysis } from './analysis.ts';
 import { byFinding, unusedAmong } from './baseline.ts';
 import { combinationsOf } from './combinations.ts';
-import { differingTables, placesOf } from './differences.ts';
+import { placesOf } from './differences.ts';
 import { nameExperiment } from './experiment.ts';
 import { describeGaps } from './gaps.ts';
 import { knownAmong, splitByField } from './known-damage.ts';
-import type { TrialComparison } from './specification.ts';
 
 export function analysisNotes(analysis: TestAnalysis): readonly string[] {
   const { accept, compared, copies } = analysis;
@@ -24,7 +23,6 @@ export function analysisNotes(analysis: TestAnalysis): readonly string[] {
         : `accepted ${nameEntry(entry)}: ${entry.reason}`,
     ),
     ...describeBaseline(analysis),
-    ...list('differed once, but not when repeated', copies.flatMap(describeUnrepeated)),
     ...list('allowed by an exception', uses),
     ...list('invariants checked after every trial', copies[0]!.scope.invariants ?? []),
     ...suggestInvariant(analysis),
@@ -50,17 +48,6 @@ function describeBaseline(analysis: TestAnalysis): readonly string[] {
     ...list('known findings also affect these new columns and fields', placesOf(spread)),
     ...list('fixed since the baseline (remove them with --update-baseline)', fixed),
   ];
-}
-
-function describeUnrepeated({ findings, different, limits }: CopyAnalysis): readonly string[] {
-  const keyOf = ({ trial, warning }: TrialComparison): string => `${nameExperiment(trial.experiment)} ${warning?.name}`;
-  const reported = new Set(findings.map(keyOf));
-  return (limits === undefined ? [] : different).flatMap(([one, again]) => {
-    const name = nameExperiment(one!.trial.experiment);
-    return again !== undefined || reported.has(keyOf(one!))
-      ? []
-      : [`${name} in ${differingTables(one!.differences).join(', ')}`];
-  });
 }
 
 /** Serial orders count as correct. One that takes a number below zero often is not, but only an invariant can say so. */

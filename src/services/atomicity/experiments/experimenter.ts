@@ -19,6 +19,7 @@ import {
 import { type Finding, findingOf, mayBeRandom, MIN_REPEATS, repeatedAmong } from '../checker/findings.ts';
 import { isFailedJob } from '../checker/flaws.ts';
 import { whyNotRepeatable } from '../checker/gaps.ts';
+import { isLost } from '../checker/lost-calls.ts';
 import { orderKey } from '../checker/orders.ts';
 import { cellAfter } from '../checker/outcome.ts';
 import { Specification, type TrialComparison } from '../checker/specification.ts';
@@ -270,7 +271,7 @@ export class Experimenter {
     const isPolled = polls.some(({ reads, runsCode }) => runsCode || reads.length === 0 || overlap(reads, tables));
     const hasFailedJob =
       trial.changes.some((change) => jobStateOf(change) === 'retrying') ||
-      trial.calls!.some(({ actor, reply, fate }) => isJob(actors[actor]!) && (reply?.isError ?? fate === 'lost'));
+      trial.calls!.some((call) => isJob(actors[call.actor]!) && (call.reply?.isError ?? isLost(call)));
     // An invariant may be waiting for any poller, since pollers are held back unless they are listed.
     const mayBeEarly = trial.brokenInvariants !== undefined && (polls.length > 0 || repairMillis !== undefined);
     const isRepairable =

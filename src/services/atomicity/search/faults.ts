@@ -41,6 +41,9 @@ export function callFaultsOf(
         `slow calls beside the poller that keeps changing ${specification.tablesChangedWhileIdle.join(', ')}`,
       );
     const work = calls.slice(claimOf(alone.trial, alone.runs.indexOf(run)).length);
+    // Give a half-finished job time to be retried, since the retry may repeat the finished part.
+    const repairMillis = actor.hasEffects ? service.longestPeriodMillis : service.repairMillis;
+    const retried = usesIdleWrites ? {} : { repairMillis };
     const faultsAt = (call: DataCall): readonly Fault[] => {
       const isFinal = isDurable(call, calls) && !options.timestampWrites.has(call.name);
       const isOutside = !service.isStore(call.to);
@@ -49,30 +52,28 @@ export function callFaultsOf(
       const isStart = isJob(actor) && call === work[0];
       // Another service handles a slow call even if the client gives up, so delay the reply rather than the call.
       const slow: Fault[] =
-        (isFinal || isOutside || isStart) && !usesIdleWrites
+        (isFinal || isOutside || isStart) && work.includes(call) && !usesIdleWrites
           ? [{ delayMillis, ...(isOutside && { holdsReply: true }) }]
           : [];
       if (!mayWrite(call) && !isFinal) return slow;
-      if (isRequest(actor)) return [{ loses: 'call' }, ...(isFinal ? [{ loses: 'reply' as const }] : []), ...slow];
-      // Give a half-finished job time to be retried, since the retry may repeat the finished part.
-      const isHalfway = work.slice(0, work.indexOf(call)).some((one) => isDurable(one, calls));
-      const lost: Fault = {
-        loses: 'call',
-        ...(isHalfway && !usesIdleWrites && { repairMillis: service.repairMillis }),
-      };
+      const lostReply: Fault[] = isFinal ? [{ loses: 'reply', ...(isJob(actor) && retried) }] : [];
+      if (isRequest(actor)) return [{ loses: 'call' }, ...lostReply, ...slow];
+      const isHalfway = work.some((one, i) => i < work.indexOf(call) && isDurable(one, calls));
+      const lost: Fault = { loses: 'call', ...((isHalfway || actor.hasEffects) && retried) };
       const mayLoseClaim = slow.length > 0 && work.length < calls.length && !isHalfway;
-      return [lost, ...slow, ...(mayLoseClaim ? [{ delayMillis, loses: 'call' as const }] : [])];
+      return [lost, ...lostReply, ...slow, ...(mayLoseClaim ? [{ delayMillis, loses: 'call' as const }] : [])];
     };
     const { actors, steps } = inOrder(...workersAmong(sequence.slice(0, i)));
-    return work
+    // An effect may come before the claim is committed, or be lost along with the claim's reply.
+    return (actor.hasEffects ? calls : work)
       .filter(({ occurrence }) => options.isExhaustive || occurrence < MAX_OCCURRENCES)
       .flatMap((call) =>
-        faultsAt(call).map(({ repairMillis, ...fault }): Experiment => ({
+        faultsAt(call).map(({ repairMillis: millis, ...fault }): Experiment => ({
           kind: 'interruption',
           actors: [...actors, plainActor(actor)],
           subjects: [actors.length],
           steps: [...steps, { actor: actors.length, until: callPointOf(call), ...fault }],
-          ...(repairMillis && { repairMillis }),
+          ...(millis && { repairMillis: millis }),
         })),
       );
   });

@@ -122,6 +122,19 @@ describe('an effect of an interrupted job', () => {
       polled(async ({ db, post }) => (await db.delete('payouts', NEW)).length > 0 && post('payout')),
     ],
     [
+      'an outbox that claims a row by marking it, and then calls no other node',
+      polled(async ({ db, effect }) => (await mark(db, 'sent')) && effect('payout')),
+    ],
+    [
+      'an outbox that commits its mark before the effect',
+      polled(async ({ transaction, effect }) => {
+        const isMarked = await transaction(
+          async (db) => (await db.select('payouts', NEW, 'SKIP LOCKED')).length > 0 && mark(db, 'sent'),
+        );
+        if (isMarked) effect('payout');
+      }),
+    ],
+    [
       'an outbox that never releases a claim',
       polled(async ({ db, post }) => {
         if (await mark(db, 'sending')) await post('payout').then(() => db.update('payouts', ONE, { state: 'sent' }));
@@ -146,30 +159,57 @@ describe('an effect of an interrupted job', () => {
     await expectPass(toy);
   });
 
-  test('is still owed by a rare poller that rolls back between two effects', async () => {
-    const relay: Relay = async ({ transaction, effect }) => {
-      await sleep(30_000);
-      await transaction(async (db) => {
-        if ((await db.select('payouts', NEW, 'SKIP LOCKED')).length === 0) return;
-        effect('payout');
-        await db.insert('audit', {});
-        effect('receipt');
+  const unkeyed =
+    (send: (context: ToyContext) => unknown, pauseMillis = 0): Relay =>
+    async (context) => {
+      await sleep(pauseMillis);
+      await context.transaction(async (db) => {
+        if ((await db.select('payouts', NEW, 'FOR UPDATE')).length === 0) return;
+        await send(context);
         await mark(db, 'sent');
       });
     };
-    expect(await expectPass(polled(relay))).toContain('still owes an effect');
+
+  test.for<[string, Toy]>([
+    ['a poller that sends no key', polled(unkeyed(({ post }) => post('payout')))],
+    ['a poller that acts by itself', polled(unkeyed(({ effect }) => effect('payout')))],
+    ['a rare poller', polled(unkeyed(({ post }) => post('payout'), 30_000))],
+    [
+      'a job that sends no key',
+      queued(
+        unkeyed(({ post }) => post('payout')),
+        1,
+      ),
+    ],
+    ['a job whose only call is to the provider', queued(({ post }) => post('payout'), 1)],
+  ])('is repeated by %s, which may be declared', async ([, toy]) => {
+    const declared = await declare(toy, 'interrupted: repeated-effect');
+    expect(declared(toy).options!.accept).toEqual([
+      { operations: ['withdraw'], table: 'effect:payout', damage: 'extra-row', reason: 'may be repeated' },
+    ]);
+  });
+
+  test('may be declared as repeated, which does not accept another repeated effect', async () => {
+    const declared = await declare(polled(unkeyed(({ post }) => post('mail'))), 'interrupted');
+    const charging = polled(unkeyed(({ post }) => post('mail').then(() => post('charge'))));
+    await expectFailure(declared(charging), 'interrupted: repeated-effect');
+  });
+
+  test('that is a row is lost by an outbox that marks its entry first', async () => {
+    const crediting = polled(async ({ db }) => (await mark(db, 'sent')) && db.add('accounts', ONE, { balance: 5 }));
+    await expectFailure({ ...crediting, tables: { accounts } }, 'poller interrupted');
   });
 
   test('is not lost behind a lease that expires within the repair time', async () => {
     const toy = polled(async ({ db, post }) => {
       const [row] = await db.select('payouts', NEW);
       if (row === undefined || Date.parse(row.until) > Date.now()) return;
-      await db.update('payouts', NEW, { until: new Date(Date.now() + 20_000).toISOString() });
+      await db.update('payouts', NEW, { until: new Date(Date.now() + 80_000).toISOString() });
       await post('payout', {}, 'key');
       await db.update('payouts', NEW, { state: 'sent', until: null });
     });
     expect(await expectFailure(toy, 'poller interrupted')).toContain('set "repairMillis"');
-    await expectPass({ ...toy, options: { repairMillis: 30_000 } });
+    await expectPass({ ...toy, options: { repairMillis: 90_000 } });
   });
 });
 

@@ -182,6 +182,7 @@ const TWINS: Readonly<Record<string, Twins>> = {
       return {
         operations: { remind: ({ db }) => db.insert('reminders', { id: 1, sent: false }, 'DO NOTHING') },
         pollers: [poll, poll],
+        options: { accept: [{ table: 'effect:mail', damage: 'missing-row', reason: 'only a reminder' }] },
       };
     },
   ],

@@ -178,23 +178,6 @@ const BOUNDARIES: Readonly<Record<string, () => Boundary>> = {
       scripted([A, POLL], [write(0, 't'), claim, write(1, 'queue', fields)], [updated('queue', { attempts, n })]);
     return { runs: [run({}, 1, 1)], inside: run(SLOW, 2, 1), outside: { 'a wrong result': run(SLOW, 2, 2) } };
   },
-  'an interrupted job repeated an effect'() {
-    const run = (request: Partial<TrialCall>, job: Partial<TrialCall>, ...changes: RowChange[]) =>
-      scripted([A, JOB], [write(0, 't', request), write(1, 'u', job)], changes);
-    return {
-      runs: [run({}, {}, MAIL)],
-      inside: run({}, LOST, MAIL, MAIL),
-      outside: {
-        'an interrupted request': run(LOST, {}, MAIL, MAIL),
-        'a slow job': run({}, SLOW, MAIL, MAIL),
-        'a new effect of a job that was completed': scripted(
-          [A, JOB],
-          [write(0, 't'), write(1, 'u', LOST), write(1, 'u')],
-          [MAIL, { ...MAIL, table: 'effect:refund' }],
-        ),
-      },
-    };
-  },
   'an interrupted job still owes an effect'() {
     const job = (after: Row): RowChange => ({ table: 'jobs:mail', key: [], before: null, after });
     const run = (fields: Partial<TrialCall>, ...changes: RowChange[]) =>

@@ -55,17 +55,18 @@ test.for([
   ).toBe(verdict);
 });
 
-describe('a difference does not count', () => {
-  test('if it occurs only once; twice, it prevents a pass', () => {
-    const { verdict, notes } = checkTrials(losing('a0 b1').slice(0, -2));
-    expect([verdict, notes]).toEqual(['holds', expect.stringContaining('not when repeated: a + b in totals')]);
-    expect(checkTrials(losing('a0 b1').slice(0, -1)).verdict).toBe('unknown');
+describe('a difference that cannot be confirmed prevents a pass', () => {
+  test.for([1, 2])('if it occurs %i times', (count) => {
+    const { verdict, notes } = checkTrials(losing('a0 b1').slice(0, count - 3));
+    expect([verdict, notes]).toEqual(['unknown', expect.stringContaining('a + b differed from all serial orders')]);
   });
 
   test('if it is in another table each time', () => {
-    expect(verdictOf(...times(3, (i) => race('a0 b1', [...total(3), ...total(1, `t${i}`)])))).toBe('holds');
+    expect(verdictOf(...times(3, (i) => race('a0 b1', [...total(3), ...total(1, `t${i}`)])))).toBe('unknown');
   });
+});
 
+describe('a difference does not count', () => {
   test('if a later serial run has it too', () => {
     expect(checkTrials([...losing('a0 b1'), serial('a0 b1', total(1))]).verdict).toBe('holds');
   });
