@@ -6,9 +6,13 @@ const PREFIX = 'variable ';
 /** Values may be passwords. The hash is so short that one guess in 4,096 matches, so it can't confirm a guess. */
 const HASH_DIGITS = 3;
 
+/** Identifies a text that may hold a secret. */
+export function labelOfSecret(text: string): string {
+  return `hash ${createHash('sha256').update(text).digest('hex').slice(0, HASH_DIGITS)}`;
+}
+
 function labelOf(name: string): string {
-  if (env[name] === undefined) return 'unset';
-  return `hash ${createHash('sha256').update(`${name}=${env[name]}`).digest('hex').slice(0, HASH_DIGITS)}`;
+  return env[name] === undefined ? 'unset' : labelOfSecret(`${name}=${env[name]}`);
 }
 
 /** Entries of `Run.environment` for the present values. */

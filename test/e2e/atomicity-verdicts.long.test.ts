@@ -44,6 +44,15 @@ test('a racy procedure does not pass on PGlite, which cannot hold it halfway', a
   );
 });
 
+test.for([
+  ['plain', /exit 0$/],
+  ['transaction', /db is PGlite.*exit 2$/s],
+  ['subquery', /db is PGlite.*exit 2$/s],
+] as const)('any test passes on PGlite only if no statement could race: %s', async ([variant, expected], context) => {
+  const flags = ['--faults', 'none'];
+  expect(await runVariant(context, 'test/fixtures/services/embedded.ts', variant, { flags })).toMatch(expected);
+});
+
 test.for(['postgres-server', 'pglite', 'mariadb-server', 'redis-server'])(
   'snapshots of %s',
   async (variant, context) => {

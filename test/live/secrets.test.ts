@@ -55,6 +55,21 @@ test.for([
   },
 );
 
+test.for(['log', 'reply', 'setup'])('a search hides a secret that is named only in a %s', async (place, context) => {
+  const { capcheck, search } = openFolder(context);
+  const flags = ['--seeds', '1..2', '--faults', 'none', '--resumable', '--workers', '1', ...REPORTERS];
+  expect(await capcheck('run', FILE, '--variant', `named-in-${place}`, ...flags)).toBe(1);
+  expect(search(SECRET)).toEqual([]);
+  expect(new Set(search(PLACEHOLDER).map((found) => found.split(': ')[1])).size).toBe(1);
+  expect(search(PLACEHOLDER).join()).toMatch(/console.*junit\.xml/);
+});
+
+test('a value that is not a secret stays readable', async (context) => {
+  const { run, search } = openFolder(context);
+  expect(await run('run', 'unnamed', '--no-shrink')).toBe(1);
+  expect(search(SECRET).join()).toMatch(/console.*junit\.xml/);
+});
+
 test.for(['run', 'live'])(
   'no secret is in the error or the logs if %s cannot start a service',
   async (command, context) => {

@@ -24,5 +24,9 @@ export async function inferSavedClaim(
       `${caseFile}: the run ended early, so guarantees that need the final operations could report false violations. ` +
         'Use --workload, --spec or --isolation to choose a check that does not need final operations.',
     );
+  if (run.realVerdicts !== undefined)
+    throw new UsageError(
+      `${caseFile}: a verdict depends on secrets that the saved history lacks. Replay the case, or run the test with "secrets: false".`,
+    );
   return { options: { claim: system.name }, assumption: `--claim ${system.name}, from case.json`, catalog };
 }

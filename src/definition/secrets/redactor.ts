@@ -30,6 +30,11 @@ const PLACEHOLDER: RegExp = /redacted0[\da-z]{13}/;
 /** The number of forms in `spellingsOf`. */
 const MAX_SPELLINGS = 8;
 
+export interface KeyedSecrets extends Secrets {
+  /** Threads and commands that share this key agree on the placeholders. */
+  readonly key?: string | undefined;
+}
+
 /** The replacements of one pass over some data. */
 interface Pass {
   secret(value: string, name: string): string;
@@ -48,13 +53,12 @@ export class Redactor {
   readonly found: Map<string, string> = new Map();
   readonly #known = new KnownSecrets();
   readonly #listed: ReadonlySet<string>;
-  readonly #spared: ReadonlySet<string>;
+  readonly #key: string | undefined;
 
-  /** @param spared values that stay as they are */
-  constructor({ names = [], values = [] }: Secrets, spared: ReadonlySet<string> = new Set()) {
+  constructor({ names = [], values = [], key }: KeyedSecrets) {
     this.#listed = new Set(names.map(normalizeName));
-    this.#spared = spared;
-    for (const value of values) if (!spared.has(value)) this.#known.add(value);
+    this.#key = key;
+    for (const value of values) this.#known.add(value);
   }
 
   /** Remembers values with secret names, so that `redact` also finds them where they appear without a name. */
@@ -89,9 +93,10 @@ export class Redactor {
   redact<T>(data: T): T {
     const secret = (value: string): string => {
       const known = this.#known.findAt(value, 0);
-      return placeholderOf(known?.end === value.length ? known.secret : value);
+      return placeholderOf(known?.end === value.length ? known.secret : value, this.#key);
     };
-    return this.#map(data, '', { secret, other: (text) => this.#known.replaceIn(text), results: new Map() }) as T;
+    const other = (text: string): string => this.#known.replaceIn(text, this.#key);
+    return this.#map(data, '', { secret, other, results: new Map() }) as T;
   }
 
   /**
@@ -111,7 +116,7 @@ export class Redactor {
   }
 
   #remember(value: string, name: string): void {
-    if ((this.found.get(value) ?? UNKNOWN_COLUMN) !== UNKNOWN_COLUMN || this.#spared.has(value)) return;
+    if ((this.found.get(value) ?? UNKNOWN_COLUMN) !== UNKNOWN_COLUMN) return;
     this.found.set(value, name);
     const start = value.endsWith(ELLIPSIS) ? value.slice(0, -1) : value;
     // Most values of a row without column names are ordinary data, which should stay readable elsewhere.
@@ -123,7 +128,7 @@ export class Redactor {
   }
 
   #isSecret(name: string, value: string, isNested = false): boolean {
-    return isSecret(name, value, this.#listed, isNested) && !this.#spared.has(value) && !PLACEHOLDER.test(value);
+    return isSecret(name, value, this.#listed, isNested) && !PLACEHOLDER.test(value);
   }
 
   #isListed(name: string): boolean {
@@ -208,15 +213,21 @@ export class Redactor {
   }
 }
 
+/** The key of placeholders for which none is given. */
+let threadKey: string | undefined;
+
 /**
- * Builds the word that replaces a secret. It depends only on the secret, so all threads and runs agree on it. It always
- * contains a digit, so that checkers treat it as data rather than as a name.
+ * Builds the word that replaces a secret. Without the key, nobody can test a guess against it. It always contains a
+ * digit, so that checkers treat it as data rather than as a name.
  */
-export function placeholderOf(secret: string): string {
+export function placeholderOf(secret: string, key?: string): string {
   // A static import of `node:crypto` would break the playground, which bundles this file for the browser but never
   // calls this function.
-  const { createHash } = process.getBuiltinModule('node:crypto');
-  const hash = createHash('sha256').update(secret).digest().readBigUInt64BE();
+  const { createHmac, randomUUID } = process.getBuiltinModule('node:crypto');
+  const hash = createHmac('sha256', key ?? (threadKey ??= randomUUID()))
+    .update(secret)
+    .digest()
+    .readBigUInt64BE();
   return `redacted0${hash.toString(36).padStart(13, '0')}`;
 }
 
@@ -249,14 +260,14 @@ class KnownSecrets {
     }
   }
 
-  replaceIn(text: string): string {
+  replaceIn(text: string, key: string | undefined): string {
     if (this.#buckets.size === 0) return text;
     let result = '';
     let copied = 0;
     for (let at = 0; at + MIN_SECRET_LENGTH <= text.length; at = Math.max(at + 1, copied)) {
       const found = this.findAt(text, at);
       if (found === undefined) continue;
-      result += text.slice(copied, at) + placeholderOf(found.secret);
+      result += text.slice(copied, at) + placeholderOf(found.secret, key);
       copied = found.end;
     }
     return result + text.slice(copied);

@@ -10,6 +10,8 @@ export interface Capabilities {
   readonly mayDiverge: boolean;
   /** The runner starts the nodes as real processes, as with `--live`. */
   readonly isLive: boolean;
+  /** Nothing shows which files the user's programs load, so their results cannot be resumed. */
+  readonly hidesCode: boolean;
   /** Messages travel on the kernel's network, so they can be traced, and plans can have link priorities. */
   readonly usesKernelNetwork: boolean;
   /** Hosts have simulated files, so a crash can wait for a file operation. */
@@ -37,6 +39,7 @@ export const NO_CAPABILITIES: Capabilities = {
   isSlow: false,
   mayDiverge: false,
   isLive: false,
+  hidesCode: false,
   usesKernelNetwork: false,
   simulatesFiles: false,
   canInspect: false,

@@ -94,7 +94,10 @@ export interface FailureCase {
   readonly explanation?: Explanation;
   /** For a model: the code of its variant, and the first difference from the correct code. */
   readonly diagnosis?: Diagnosis;
-  readonly run: Pick<Run, 'history' | 'plan' | 'engines' | 'trace' | 'output' | 'isSimulated' | 'unreplayable'>;
+  readonly run: Pick<
+    Run,
+    'history' | 'plan' | 'engines' | 'trace' | 'output' | 'isSimulated' | 'unreplayable' | 'realVerdicts'
+  >;
 }
 
 /** A checked history from a file. */

@@ -3,9 +3,13 @@ import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Catalog } from '../../definition/catalog.ts';
 import { requestOf } from '../../definition/plan.ts';
+import type { Run } from '../../definition/run.ts';
+import { capabilitiesOf } from '../../definition/runners/runner-of.ts';
 import { systemNamed } from '../../definition/systems/look-up.ts';
+import type { System } from '../../definition/systems/system.ts';
 import { UsageError } from '../../support/errors.ts';
 import { codeVersion, withoutTestIdentity } from '../cases/code-version.ts';
+import { describeChanges, loadedCodeOf, withSameLoadedFiles } from '../cases/environment.ts';
 import { drawPlan } from '../plans/draw-plan.ts';
 import { execute } from '../plans/run-plan.ts';
 import { ResultsFile } from './results-file.ts';
@@ -46,29 +50,39 @@ export function ofThisCode(catalog: Catalog, file: ResultsFile): ResultsFile {
 }
 
 /**
- * Checks that stored results are still valid by repeating one run of each deterministic system, except for models.
- * Comparing code versions is not enough, because runs also depend on things like the environment or the modules that a
- * Python program imports.
- * @throws UsageError if a run differs
+ * Checks that stored results are still valid. The code version is not enough, because runs also depend on the environment
+ * and on the files that programs load. So this compares the files of all stored runs, and repeats one run of each
+ * deterministic system, except for models.
+ * @throws UsageError if a file or a run differs, or if the files are unknown
  */
 export async function confirmResults({ systems }: Catalog, file: ResultsFile): Promise<void> {
-  const names = new Set(file.head.settings.map(({ system }) => system));
-  const unconfirmed = new Set(systems.filter((one) => names.has(one.name) && one.runner?.replay === 'exact'));
+  const outdated = (reason: string): Error =>
+    new UsageError(`${file.path} ${reason} Start again with a different --out.`);
+  const repeated = new Map<System, Run>();
+  const compared = new Set<string>();
   for (const outcome of file.outcomes()) {
-    if (unconfirmed.size === 0) return;
     if (!('result' in outcome)) continue;
     const { result } = outcome;
     const system = systemNamed(systems, result.system);
-    if (!unconfirmed.delete(system)) continue;
-    const repeat = async (): Promise<string> => (await execute(system, drawPlan(system, requestOf(result)))).digest;
-    const digest = await repeat();
-    // If this failing run differs on every repeat, the mismatch doesn't mean that the code changed. Try another stored
-    // run.
-    if (digest !== result.digest && result.original !== undefined && digest !== (await repeat()))
-      unconfirmed.add(system);
-    else if (digest !== result.digest)
-      throw new UsageError(
-        `${file.path} is out of date: seed ${result.seed} of ${system.name} now produces a different run. Start again with a different --out.`,
-      );
+    if (capabilitiesOf(system).hidesCode)
+      throw outdated(`has live runs of ${system.name}, whose programs may have changed since then.`);
+    if (system.runner?.replay !== 'exact') continue;
+    if (!repeated.has(system)) {
+      const repeat = (): Promise<Run> => execute(system, drawPlan(system, requestOf(result)));
+      const run = await repeat();
+      // If this failing run differs on every repeat, the mismatch doesn't mean that the code changed. Try another stored
+      // run.
+      if (run.digest !== result.digest && result.original !== undefined && run.digest !== (await repeat()).digest)
+        continue;
+      if (run.digest !== result.digest)
+        throw outdated(`is out of date: seed ${result.seed} of ${system.name} now produces a different run.`);
+      repeated.set(system, run);
+    }
+    const { loaded } = result;
+    const key = JSON.stringify([system.name, loaded]);
+    if (loaded === undefined || compared.has(key)) continue;
+    compared.add(key);
+    const [change] = describeChanges(loaded, withSameLoadedFiles(system, loaded, loadedCodeOf(repeated.get(system)!)));
+    if (change !== undefined) throw outdated(`is out of date: ${change}`);
   }
 }

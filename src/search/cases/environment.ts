@@ -16,13 +16,23 @@ const described = new WeakMap<CodeSource, Environment>();
  */
 export function environmentOf({ source }: HasSource, { plan, environment }: Run): Environment | undefined {
   if (source?.module === undefined && plan.runner === undefined) return undefined;
+  const sources = source === undefined ? {} : describeSources(source);
+  const others = Object.entries(environment ?? {}).filter(([name]) => !(name.replace(LOADED_FILE, 'file ') in sources));
   return {
     capcheck: codeVersion({}),
     // A model must run identically on every Node version, so the version never explains a difference.
     ...(plan.runner !== undefined && { Node: process.versions.node }),
-    ...(source && describeSources(source)),
-    ...environment,
+    ...sources,
+    ...Object.fromEntries(others),
   };
+}
+
+/** The programs and the project's files that a run has used. The code version cannot know them in advance. */
+export function loadedCodeOf({ engines, environment = {} }: Run): Environment {
+  const files = Object.entries(environment)
+    .map(([name, label]) => [name.replace(/^file /, LOADED_FILE), label] as const)
+    .filter(([name]) => name.startsWith(LOADED_FILE));
+  return { ...engines, ...Object.fromEntries(files) };
 }
 
 function describeSources(source: CodeSource): Environment {

@@ -1,4 +1,10 @@
 // Keeps the processes of a run away from stores that it did not start, such as a developer's own.
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { isReadableFile } from '../../support/content-label.ts';
+import { runProgram } from '../support/processes.ts';
+import { canListen, isFree, LOOPBACK } from './proxies/ports.ts';
+import { STORE_SOCKET } from './proxies/redirect.ts';
 
 /** The default port for each store URL scheme. */
 export const STORE_PORTS: ReadonlyMap<string, number> = new Map([
@@ -10,7 +16,8 @@ export const STORE_PORTS: ReadonlyMap<string, number> = new Map([
 
 const STORE = '(DB|DATABASE|DATASOURCE|POSTGRES(QL)?|PG|MYSQL|MARIADB|REDIS|VALKEY|MONGO(DB)?|BROKER|CACHE)';
 const LOCATION = '(URL|URI|DSN|HOST|HOSTNAME|SERVER|ADDR|ADDRESS|PORT|SOCKET)';
-const STORE_VARIABLE = new RegExp(`^PG[A-Z]+$|(^|_)${STORE}_?(\\w+_)?${LOCATION}$`, 'i');
+const STORE_LOCATION = new RegExp(`(^|_)${STORE}_?(\\w+_)?${LOCATION}$`, 'i');
+const STORE_VARIABLE = new RegExp(`^PG[A-Z]+$|${STORE_LOCATION.source}`, 'i');
 const STORE_ADDRESS = new RegExp(
   `^jdbc:|\\b(${[...STORE_PORTS.keys()].join('|')})[\\w+]*://|@(tcp|unix)\\(|\\b(dbname|database)=`,
   'i',
@@ -20,6 +27,8 @@ const STORE_ADDRESS = new RegExp(
  * the test does not expect.
  */
 const ROUTING_VARIABLE = /^((https?|all)_proxy|port)$/i;
+
+const ENV_LINE = /^[ \t]*(?:export +)?(\w+) *= *["']?([^\s"'#].*)/gm;
 
 /** Removes the variables that locate a store, so that neither commands nor hooks inherit them. */
 export function forgetForeignStores(env: NodeJS.ProcessEnv): void {
@@ -31,4 +40,38 @@ export function forgetForeignStores(env: NodeJS.ProcessEnv): void {
 /** Variables that stop the PostgreSQL and MySQL C clients from finding a server unless they are given a port. */
 export function deadDefaults(closedPort: number): Readonly<Record<string, string>> {
   return { PGPORT: String(closedPort), MYSQL_TCP_PORT: String(closedPort), MYSQL_UNIX_PORT: '/nonexistent/mysql.sock' };
+}
+
+/** The paths of the stores' Unix sockets in this network namespace. */
+export function listStoreSockets(): readonly string[] {
+  const table = existsSync('/proc/net/unix') ? readFileSync('/proc/net/unix', 'utf8') : '';
+  return [...new Set(table.match(/(?<= )\/.*$/gm))].filter((path) => STORE_SOCKET.test(path));
+}
+
+/** Covers sockets within this mount namespace. A network namespace alone does not keep a program from their paths. */
+export async function hideSockets(paths: readonly string[]): Promise<void> {
+  for (const path of paths)
+    await runProgram(['mount', '--bind', '/dev/null', path]).catch((error: unknown) => {
+      // Its server may have ended meanwhile, or its folder may be closed to this user.
+      if (existsSync(path)) throw error;
+    });
+}
+
+/** Describes a store that listens on its default port, where a program may look for it without being told to. */
+export function findListeningStore(): string | undefined {
+  // On Linux, the wildcard address also conflicts with the hosts of other runs, which have addresses of their own.
+  const isTaken = (port: number): boolean => !(process.platform === 'linux' ? canListen(LOOPBACK, port) : isFree(port));
+  const port = [...STORE_PORTS.values()].find(isTaken);
+  return port === undefined ? undefined : `a server is listening on port ${port}`;
+}
+
+/** Describes a variable in a `.env` file of the folder that locates a store, unless `env` overrides it. */
+export function findStoreInEnvFiles(folder: string, env: Readonly<Record<string, unknown>>): string | undefined {
+  const names = readdirSync(folder).filter((name) => /^\.env(?!.*\.(example|sample|template|dist)$)(\.|$)/.test(name));
+  for (const path of names.map((name) => join(folder, name)).filter(isReadableFile))
+    for (const [, name = '', value = ''] of readFileSync(path, 'utf8').matchAll(ENV_LINE)) {
+      const locatesStore = STORE_LOCATION.test(name) || STORE_ADDRESS.test(value);
+      if (locatesStore && env[name] === undefined && !/^(sqlite|file)/.test(value)) return `${path} sets ${name}`;
+    }
+  return undefined;
 }

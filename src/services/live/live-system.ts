@@ -12,7 +12,15 @@ import { capClaimOf } from '../definition/tests/cap-claim.ts';
 import { longFaultMillisOf, requireTestable } from '../definition/tests/cap-options.ts';
 import { whyUndefinedFor } from '../definition/tests/defined-faults.ts';
 import { describeTest, withAllGuarantees } from '../definition/tests/describe-test.ts';
-import { allHosts, hostsOf, isAtomic, roleOf, type ServiceTest, whyUntouchable } from '../definition/tests/test.ts';
+import {
+  allHosts,
+  commandRolesOf,
+  hostsOf,
+  isAtomic,
+  roleOf,
+  type ServiceTest,
+  whyUntouchable,
+} from '../definition/tests/test.ts';
 import { mayOverlap, rolesHitBy } from '../definition/tests/test-faults.ts';
 import { choosePartitions } from '../definition/tests/test-partitions.ts';
 import { missingFor, whyNotLive } from './doctor.ts';
@@ -82,7 +90,7 @@ function liveRunner(test: ServiceTest, run: typeof runLive): Runner {
   return {
     name: 'live',
     replay: 'repeat',
-    capabilities: { isLive: true },
+    capabilities: { isLive: true, hidesCode: commandRolesOf(test).length > 0 },
     supports(kind) {
       if (!support.has(kind)) support.set(kind, whyNotLive(kind, test) ?? true);
       return support.get(kind)!;

@@ -19,7 +19,7 @@ import { NANOS_PER_MICRO } from '../../support/units.ts';
 import { writeAtomically, writingTo } from '../../support/write-atomically.ts';
 import type { GatewayReport } from '../definition/nodes/live-role.ts';
 import { type ServiceTest, supervisedRolesOf, type Test } from '../definition/tests/test.ts';
-import { inNamespaces, SEARCH_PATH } from '../support/machine.ts';
+import { inNamespaces, inOwnLoopback, SEARCH_PATH } from '../support/machine.ts';
 import { endWithThisProcess, killAfterThisProcess, onEachLine, unlessExited } from '../support/processes.ts';
 import { SERVICE_PROGRAMS } from '../support/programs.ts';
 import { makeTemporaryFolder } from '../support/temporary-folder.ts';
@@ -27,6 +27,7 @@ import { certifyAliases } from './aliases.ts';
 import { usesProxies } from './doctor.ts';
 import { type DriverReport, type DriverRequest, monotonicNanos, type StampedLine } from './driver/messages.ts';
 import { withClientView } from './fault-effects.ts';
+import { listStoreSockets } from './foreign-stores.ts';
 
 /** How long the driver gets to stop or exit on request. A client may be blocking it. */
 const GRACE_MILLIS = 5_000;
@@ -50,7 +51,9 @@ export async function runLive(test: ServiceTest, plan: Plan, options: RunContext
   const trust = await certifyAliases(test);
   if (signal?.aborted === true) return finish({ type: 'stopped' });
 
-  const driver = startDriver(!proxies && test.live.machines === undefined, trust);
+  const hasNamespaces = !proxies && test.live.machines === undefined;
+  const prefix = hasNamespaces ? [...endWithThisProcess(), ...inNamespaces()] : proxies ? inOwnLoopback() : undefined;
+  const driver = startDriver(prefix ?? [], hasNamespaces, trust);
   const closed = new Promise<string>((done) => {
     driver.on('error', ({ message }) => done(message));
     driver.on('close', (code, signalName) => done(signalName ?? `exit code ${code}`));
@@ -69,7 +72,7 @@ export async function runLive(test: ServiceTest, plan: Plan, options: RunContext
   const stop = (): void => interrupt({ type: 'stopped' });
   const receive = (report: DriverReport): void => {
     try {
-      if (report.type === 'progress') onProgress?.(report.message);
+      if (report.type === 'progress') onProgress?.(evidence.redact(report.message));
       else if (report.type === 'origin') evidence.setOrigin(report.nanos);
       else if (report.type === 'output') evidence.addLine(report.line);
       else if (report.type === 'operation') {
@@ -89,9 +92,12 @@ export async function runLive(test: ServiceTest, plan: Plan, options: RunContext
   const gateways = new Gateways(test, (message) => interrupt({ type: 'failed', message }));
   try {
     const origin = { file, exportName, overrides };
-    void gateways.ports.then(
-      (gatewayPorts) =>
-        interruption ?? send({ type: 'run', origin, plan, proxies, gatewayPorts, caveats: gateways.caveats }),
+    // Only this process sees the machine's own sockets.
+    const foreignSockets = prefix && listStoreSockets();
+    void gateways.sockets.then(
+      (gatewaySockets) =>
+        interruption ??
+        send({ type: 'run', origin, plan, proxies, foreignSockets, gatewaySockets, caveats: gateways.caveats }),
     );
     const reported = await Promise.race([
       new Promise<Ending | undefined>((done) =>
@@ -119,9 +125,8 @@ export async function runLive(test: ServiceTest, plan: Plan, options: RunContext
   }
 }
 
-function startDriver(isIsolated: boolean, env: NodeJS.ProcessEnv): ChildProcess {
+function startDriver(prefix: readonly string[], hasPidNamespace: boolean, env: NodeJS.ProcessEnv): ChildProcess {
   const node = [process.execPath, fileURLToPath(entryFile(SERVICE_PROGRAMS.liveDriver))];
-  const prefix = isIsolated ? [...endWithThisProcess(), ...inNamespaces()] : [];
   const [program = '', ...args] = [...prefix, ...node];
   const driver = spawn(program, args, {
     stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
@@ -130,7 +135,7 @@ function startDriver(isIsolated: boolean, env: NodeJS.ProcessEnv): ChildProcess 
     detached: true,
   });
   const { pid } = driver;
-  if (isIsolated || pid === undefined) return driver;
+  if (hasPidNamespace || pid === undefined) return driver;
   // Without a PID namespace, the driver has to kill its hosts' processes itself, so send it SIGTERM before killing it.
   const cancel = killAfterThisProcess([-pid], 'SIGTERM');
   return driver.on('exit', () => {
@@ -145,9 +150,9 @@ function startDriver(isIsolated: boolean, env: NodeJS.ProcessEnv): ChildProcess 
  * process closes, so cleanup happens even if this process is killed.
  */
 class Gateways {
-  /** Gateway ports by role. The promise never settles if a gateway fails. */
-  readonly ports: Promise<Readonly<Record<string, number>>>;
-  /** Notes for the result. Complete once `ports` has settled. */
+  /** The gateways' Unix sockets by role. The promise never settles if a gateway fails. */
+  readonly sockets: Promise<Readonly<Record<string, string>>>;
+  /** Notes for the result. Complete once `sockets` has settled. */
   readonly caveats: string[] = [];
   readonly #children: ChildProcess[] = [];
   readonly #exits: Promise<unknown>[] = [];
@@ -167,15 +172,15 @@ class Gateways {
       child.on('disconnect', () => this.#isClosing || onFailure(`${role}: the gateway to its server has exited.`));
       // Send the server's details as a message. On the command line, the password would be visible to other users.
       child.send(live.server);
-      return new Promise<[string, number]>((resolve) => {
+      return new Promise<[string, string]>((resolve) => {
         child.on('message', (report: GatewayReport) => {
           if ('error' in report) return onFailure(`${role}: ${report.error}`);
           if (report.isPrivileged) this.caveats.push(describeRisk(role));
-          resolve([role, report.port]);
+          resolve([role, report.socket]);
         });
       });
     });
-    this.ports = Promise.all(entries).then((ports) => Object.fromEntries(ports));
+    this.sockets = Promise.all(entries).then((sockets) => Object.fromEntries(sockets));
   }
 
   /** Waits until the databases are removed. */
@@ -227,7 +232,13 @@ class Evidence {
 
   addLine(line: StampedLine): void {
     this.#lines.push(line);
+    this.#logRedactor?.learn(line.text);
     if (this.#originNanos !== undefined) this.#writeLine(line);
+  }
+
+  /** Hides the secrets that the logs have named so far. */
+  redact(text: string): string {
+    return this.#logRedactor?.redact(text) ?? text;
   }
 
   lastOutputOf(node: string): string {
@@ -253,7 +264,7 @@ class Evidence {
   }
 
   #writeLine(line: StampedLine): void {
-    const text = this.#logRedactor?.learn(line.text).redact(line.text) ?? line.text;
+    const text = this.redact(line.text);
     this.#append(join('logs', `${line.node}.log`), formatLogLine(this.#timed({ ...line, text })));
   }
 

@@ -1,7 +1,9 @@
-import { Redactor } from '../../definition/secrets/redactor.ts';
+import { randomUUID } from 'node:crypto';
+import { existsSync, linkSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { type KeyedSecrets, Redactor } from '../../definition/secrets/redactor.ts';
 import { isDistinctive } from '../../definition/secrets/secret-names.ts';
-import type { Secrets } from '../../definition/secrets/secrets.ts';
 import type { System } from '../../definition/systems/system.ts';
+import { optionalCacheFolder } from '../../support/build-cache.ts';
 import type { Test } from '../definition/tests/test.ts';
 
 /**
@@ -41,8 +43,27 @@ export function withSecrets(system: System, test: Test): System {
 }
 
 /** The secrets that are known before any run; undefined if the test turns redaction off. */
-export function secretsOf({ secrets: given = {}, nodes }: Test): Secrets | undefined {
+export function secretsOf({ secrets: given = {}, nodes }: Test): KeyedSecrets | undefined {
   if (given === false) return undefined;
   const { found } = new Redactor(given).learn([process.env, Object.values(nodes).map((node) => node.configuration)]);
-  return { ...given, values: [...(given.values ?? []), ...[...found.keys()].filter(isDistinctive)] };
+  const values = [...(given.values ?? []), ...[...found.keys()].filter(isDistinctive)];
+  return { ...given, values, key: readPlaceholderKey() };
+}
+
+/** The user's key, which is kept in the private cache and never in results. Undefined if the cache cannot be used. */
+function readPlaceholderKey(): string | undefined {
+  const path = optionalCacheFolder('placeholder-key');
+  if (path === undefined) return undefined;
+  if (!existsSync(path)) {
+    const draft = `${path}.${randomUUID()}`;
+    try {
+      writeFileSync(draft, randomUUID(), { mode: 0o600 });
+      // Unlike a rename, this never replaces a key that another thread has just begun to use.
+      linkSync(draft, path);
+    } catch {
+      // Either another thread was faster, or the disk is full.
+    }
+    rmSync(draft, { force: true });
+  }
+  return existsSync(path) ? readFileSync(path, 'utf8') : undefined;
 }

@@ -1,7 +1,7 @@
 import { dirname } from 'node:path';
 import type { Plan } from '../../definition/plan.ts';
 import type { SimulateOptions } from '../../definition/run.ts';
-import { Redactor } from '../../definition/secrets/redactor.ts';
+import { type KeyedSecrets, Redactor } from '../../definition/secrets/redactor.ts';
 import { LastOutput } from '../../history/text/last-output.ts';
 import type { Simulation } from '../../simulation/simulation.ts';
 import { migratingRolesOf } from '../definition/nodes/migrations.ts';
@@ -91,6 +91,7 @@ export class Deployment {
   readonly close: () => void;
   readonly #possibleWorkers: readonly string[];
   readonly #namedPorts: NamedPorts;
+  readonly #secrets: KeyedSecrets | undefined;
   /** The output of the latest simulation. */
   output: LastOutput = new LastOutput();
 
@@ -103,6 +104,7 @@ export class Deployment {
     this.close = parts.close;
     this.#possibleWorkers = possibleWorkersOf(parts.test);
     this.#namedPorts = namedPortsOf(parts.test);
+    this.#secrets = secretsOf(parts.test);
   }
 
   /**
@@ -162,7 +164,7 @@ export class Deployment {
       restored,
       possibleWorkers: this.#possibleWorkers,
       namedPorts: this.#namedPorts,
-      onStep: watcher.onStep,
+      onStep: this.#redacting(output),
     };
     return { cluster, operator: new RoleOperator(simulation, cluster, options) };
   }
@@ -174,6 +176,17 @@ export class Deployment {
       return [role, node.engine ?? '', node.fingerprint?.() ?? ''];
     });
     return [JSON.stringify([allHosts(this.test), ...aliasesOf(this.test)]), ...parts];
+  }
+
+  /** A step may quote a line of output, whose secret only an earlier line has named. */
+  #redacting(output: LastOutput): Watcher['onStep'] {
+    const redactor = this.#secrets && new Redactor(this.#secrets);
+    let learned = 0;
+    return (step) => {
+      redactor?.learn(output.lines.slice(learned));
+      learned = output.lines.length;
+      this.watcher.onStep(redactor?.redact(step) ?? step);
+    };
   }
 
   #addServers(simulation: Simulation, cluster: SimulatedCluster, seed: number, { kept }: InitialState): void {

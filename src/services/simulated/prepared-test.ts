@@ -7,7 +7,7 @@ import type { System } from '../../definition/systems/system.ts';
 import { isCallFault } from '../../nemesis/faults/catalogue.ts';
 import type { Host } from '../../simulation/host.ts';
 import type { Simulation } from '../../simulation/simulation.ts';
-import type { TracedRun } from '../../simulation/trace.ts';
+import type { TracedMessage, TracedRun } from '../../simulation/trace.ts';
 import { memoized } from '../../support/memoized.ts';
 import { describeVariables } from '../../support/variables.ts';
 import { addClients, type Client } from '../../workloads/client-program.ts';
@@ -16,13 +16,14 @@ import { CallLayer } from '../definition/calls/call-layer.ts';
 import { httpProtocol } from '../definition/calls/http-protocol.ts';
 import type { Protocol } from '../definition/calls/protocol.ts';
 import {
+  commandRolesOf,
   describeUnresolved,
   hostsOf,
   isAtomic,
   isSupervised,
   type ServiceTest,
-  supervisedRolesOf,
 } from '../definition/tests/test.ts';
+import { describeReadFiles } from '../hosts/node/process/read-files.ts';
 import { probeOptionsOf } from '../runs/recovery-probes.ts';
 import { SimulatedProbes } from '../runs/simulated-probes.ts';
 import { CallWatch } from './call-watch.ts';
@@ -86,11 +87,18 @@ export class PreparedTest {
       engine === undefined ? [] : [[role, engine] as const],
     );
     const ofNodes = [...this.#deployment.nodes.values()].map((node) => node.environment ?? {});
-    const environment = [...ofNodes, describeVariables(usedVariables)].flatMap((part) => Object.entries(part));
+    const environment = [describeReadFiles(this.#test.file), ...ofNodes, describeVariables(usedVariables)].flatMap(
+      (part) => Object.entries(part),
+    );
+    const traffic = trace && this.#readable(trace);
+    const isShown = ({ sentMicros, from, to }: TracedMessage): boolean =>
+      sentMicros >= 0 && ![from, to].includes(SETUP_HOST);
+    const unrecorded = { output: this.#deployment.output.lines, traffic: traffic?.filter((one) => !isShown(one)) };
     return {
       ...run,
       operations: history.operations,
-      trace: trace && this.#readable(trace),
+      trace: trace && { messages: traffic!.filter(isShown), annotations: trace.annotations },
+      ...(this.#test.secrets !== false && !isAtomic(this.#test) && { unrecorded }),
       ...(engines.length > 0 && { engines: Object.fromEntries(engines) }),
       ...(environment.length > 0 && { environment: Object.fromEntries(environment) }),
     };
@@ -150,6 +158,8 @@ export class PreparedTest {
         operator?.start(survey?.first.listeners);
         if (isColdStart) setup.schedule(coldSetupMicros(test, plan));
         else setup.run();
+        // Migrations and `setup` have no races to find.
+        this.#takeDoubts();
         this.#deployment.output.endStartUp(simulation.kernel.setupMicros);
         reportProgress(simulation, cluster, plan, this.#deployment.watcher.onStep);
         for (const { disk } of simulation.nodes) disk.files?.endSetup();
@@ -177,12 +187,18 @@ export class PreparedTest {
       this.#noteWiring(simulation, cluster);
     });
     const counted = plan.faults.some(({ kind }) => kind === 'lost-call') && { calls: watch!.counts() };
+    const [whyUndecided] = this.#takeDoubts();
     return {
       ...run,
       ...counted,
+      ...(whyUndecided !== undefined && { whyUndecided }),
       ...(waits.length > 0 && { waits }),
       ...(options.keepsOutput && { output: this.#deployment.output.lines }),
     };
+  }
+
+  #takeDoubts(): readonly string[] {
+    return [...this.#deployment.nodes.values()].flatMap((node) => node.takeDoubt?.() ?? []);
   }
 
   /**
@@ -208,19 +224,15 @@ export class PreparedTest {
     if (caveats.length > 0) recorder.observe('nemesis', 'caveats', caveats);
   }
 
-  #readable({ messages, annotations }: TracedRun): TracedRun {
+  #readable({ messages }: TracedRun): readonly TracedMessage[] {
     const test = this.#test;
     const roles = new Map(Object.keys(test.nodes).flatMap((role) => hostsOf(test, role).map((host) => [host, role])));
     const protocolOf = (host: string): Protocol => test.nodes[roles.get(host) ?? '']?.protocol ?? httpProtocol;
     // Hide the traffic between a store's front and its server, which would show each request twice.
     const hasFront = (host: string): boolean => test.nodes[roles.get(host) ?? '']?.supervised?.front !== undefined;
     const shown = messages.filter(({ from, to }) => ![from, to].includes(HOOK_HOST) && !(from === to && hasFront(to)));
-    const commands = supervisedRolesOf(test).filter((role) => test.nodes[role]!.isStore !== true);
+    const commands = commandRolesOf(test);
     const isCommand = (host: string): boolean => commands.includes(roles.get(host) ?? '');
-    const described = describeTraffic(shown, protocolOf, dirname(test.file), isCommand);
-    return {
-      messages: described.filter(({ sentMicros, from, to }) => sentMicros >= 0 && ![from, to].includes(SETUP_HOST)),
-      annotations,
-    };
+    return describeTraffic(shown, protocolOf, dirname(test.file), isCommand);
   }
 }

@@ -5,7 +5,8 @@ import { pathToFileURL } from 'node:url';
 import type { Settings } from '../../definition/plan.ts';
 import { CODE_ROOT, entryFile, publicEntries } from '../../support/package-files.ts';
 import { ClientContract } from '../definition/clients/client-functions.ts';
-import type { Machine, SimulatedProcess } from '../definition/nodes/node-implementation.ts';
+import { UNCLEAR_REDIRECTS } from '../definition/clients/http/send.ts';
+import type { Machine, SimulatedProcess, SocketCounts } from '../definition/nodes/node-implementation.ts';
 import { contentOf, isDefinedTest } from '../definition/tests/define-test.ts';
 import { completeTest } from '../definition/tests/load-test.ts';
 import type { ServiceTest, TestContent } from '../definition/tests/test.ts';
@@ -71,7 +72,13 @@ export function spawnTestProcess(
     },
   });
   const contract = new ClientContract(test, process.sockets, settings);
+  const sockets: SocketCounts = process.sockets;
+  const onRedirect = (path: unknown): void => void (sockets.redirect = String(path));
+  let isSubscribed = false;
   const load = async (): Promise<TestContent> => {
+    // A subscription belongs to the process that makes it.
+    if (!isSubscribed) UNCLEAR_REDIRECTS.subscribe(onRedirect);
+    isSubscribed = true;
     const exports =
       sharedModules[test.file] ??
       (await process.import(test.file).catch((error: unknown) => {

@@ -164,9 +164,24 @@ export function spawnAsNobody(argv: readonly string[]): { argv: readonly string[
  * kills all processes inside, and removes mounts and interfaces. The shell is their first process, and reaps orphans.
  */
 export function inNamespaces(): readonly string[] {
-  const user = rights() === 'root' ? [] : ['--user', '--map-root-user'];
-  const kinds = ['--net', '--mount', '--ipc', '--pid', '--fork', '--kill-child', '--mount-proc'];
-  return ['unshare', ...user, ...kinds, 'sh', '-c', '"$@"; exit', 'sh'];
+  const kinds = ['--ipc', '--pid', '--fork', '--kill-child', '--mount-proc'];
+  return [...unshareNetwork(), ...kinds, 'sh', '-c', '"$@"; exit', 'sh'];
+}
+
+function unshareNetwork(): readonly string[] {
+  return ['unshare', ...(rights() === 'root' ? [] : ['--user', '--map-root-user']), '--net', '--mount'];
+}
+
+/**
+ * Prefix of the command line for a program with its own mounts and a loopback network of its own, but nothing else.
+ * Undefined if this machine does not allow that.
+ */
+export function inOwnLoopback(): readonly string[] | undefined {
+  const prefix = [...unshareNetwork(), 'sh', '-c', 'ip link set lo up && exec "$@"', 'sh'];
+  const { status } = spawnSync('unshare', [...prefix.slice(1), 'mount'], {
+    env: { ...process.env, PATH: SEARCH_PATH },
+  });
+  return status === 0 ? prefix : undefined;
 }
 
 /** The error output of a program that fails in new namespaces; undefined if it succeeds. */

@@ -204,12 +204,16 @@ export function narrowResult(claimResult: ClaimResult, names: readonly string[])
   return { ...claimResult, guarantees, verdict: verdictOnRun(guarantees) };
 }
 
-/** Marks a run as having tested nothing, so `holds` becomes `vacuous`. Violations are kept. */
-export function untestedResult(claimResult: ClaimResult, reason: string): ClaimResult {
+/** Marks a run as having tested nothing, so `holds` becomes `kind`. Violations are kept. */
+export function untestedResult(
+  claimResult: ClaimResult,
+  reason: string,
+  kind: 'vacuous' | 'unknown' = 'vacuous',
+): ClaimResult {
   if (claimResult.verdict === 'violated') return claimResult;
   const guarantees = claimResult.guarantees.map((result): GuaranteeResult => {
     const { verdict, exercised } = result.verdict;
-    return verdict === 'holds' ? { ...result, verdict: { verdict: 'vacuous', exercised, reason } } : result;
+    return verdict === 'holds' ? { ...result, verdict: { verdict: kind, exercised, reason } } : result;
   });
   return { ...claimResult, guarantees, verdict: verdictOnRun(guarantees) };
 }

@@ -118,6 +118,10 @@ function checkShard(shard: SavedShard, all: readonly SavedShard[], system: Syste
     throw new UsageError(`${first.path} and ${path} differ in their test, flags, seed or number of shards.`);
   const twin = all.find((other) => other !== shard && sameValue(other.run.plan.shard, run.plan.shard));
   if (twin !== undefined) throw new UsageError(`${path} and ${twin.path} are the same shard; remove one.`);
+  if (run.realVerdicts !== undefined)
+    throw new UsageError(
+      `the verdict of ${path} depends on secrets that its trials lack; run the test without --shard.`,
+    );
   if (shard.codeVersion !== codeVersion(system))
     throw new UsageError(
       `${path} comes from a different version of the test or of capcheck; merge it in the checkout that produced it.`,

@@ -29,7 +29,8 @@ export async function updateBaseline(
   const hasDied = finished.lastRun?.result.claimResult.guarantees.some(({ name }) => name === NO_UNEXPECTED_EXIT);
   const { ended } = finished;
   const isPartial = (ended === 'interrupted' || ended === 'time-limit') && (analysis?.causes.length ?? 0) > 0;
-  const problem = hasDied ? 'a server died' : analysis && whyUnusable(analysis, isPartial);
+  const lacksSecrets = run?.realVerdicts && 'its findings depend on secrets; set "secrets: false" for the update';
+  const problem = hasDied ? 'a server died' : (lacksSecrets ?? (analysis && whyUnusable(analysis, isPartial)));
   if (analysis?.baseline === undefined || problem !== undefined || (ended !== 'complete' && !isPartial)) {
     const { summary, code } = await finish(finished, reporters, terminal);
     terminal.err(`capcheck: the baseline was not updated: ${problem ?? 'the experiments did not finish'}.\n`);

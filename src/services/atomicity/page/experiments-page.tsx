@@ -29,6 +29,8 @@ interface Props {
 
 /** The `pageOf` of an atomicity test. */
 export const experimentsPageOf: HasOwnPage['pageOf'] = (view, failure, isAlone) => {
+  // The redacted trials would show other findings than the verdict.
+  if (failure.run.realVerdicts !== undefined) return undefined;
   const analysis = analysisOf(view.system?.claim.guarantees ?? [], view.history);
   // If an atomicity run failed without any findings, a server must have died, so use the ordinary failure report.
   if (analysis === undefined || (analysis.causes.length === 0 && view.witness !== undefined)) return undefined;

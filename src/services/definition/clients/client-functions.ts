@@ -25,14 +25,14 @@ export class ClientContract {
   readonly #test: ServiceTest;
   /** An error in the test file. Stored here because user code may catch the error that `pick` throws. */
   #problem: string | undefined;
-  readonly #sockets: Readonly<SocketCounts>;
+  readonly #sockets: SocketCounts;
   #writesBeforeCall = 0;
 
   /**
    * @param sockets this client's socket counters, which the runner keeps up to date
    * @param settings those of the run's plan
    */
-  constructor(test: ServiceTest, sockets: Readonly<SocketCounts>, settings: Settings = {}) {
+  constructor(test: ServiceTest, sockets: SocketCounts, settings: Settings = {}) {
     this.codec = codecOf(test.workload.padding, settings);
     this.#test = test;
     this.#sockets = sockets;
@@ -86,6 +86,7 @@ export class ClientContract {
     if (typeof functions[name] !== 'function')
       throw this.invalid(`the object returned by "client" has no function ${name} for the operation "${f}".`);
     this.#writesBeforeCall = this.#sockets.writes;
+    this.#sockets.redirect = undefined;
     return () => functions[name]!(this.codec.encode(value));
   }
 
@@ -108,7 +109,10 @@ export class ClientContract {
     const sent = this.#sockets.writes > this.#writesBeforeCall;
     // A function that has timed out is still running, and may yet send its request.
     if (outcome === undefined) return { type: 'info', value, error: 'timeout', ...(sent && { extra: { sent } }) };
-    if (outcome.status === 'fulfilled') return { type: 'ok', value: this.#resultOf(f, value, outcome.value) };
+    if (outcome.status === 'fulfilled') {
+      const redirect = this.#test.workload.operations[f]!.access === 'read' ? undefined : this.#sockets.redirect;
+      return { type: 'ok', value: this.#resultOf(f, value, outcome.value), ...(redirect && { extra: { redirect } }) };
+    }
     const error: unknown = outcome.reason;
     if (error instanceof Error && error.name === 'Refused') return { type: 'fail', value, error: error.message };
     if (error instanceof Error && error.name === 'InvalidResultError') throw this.invalid(error.message);

@@ -148,8 +148,8 @@ export interface ServerAddress {
   readonly database: string;
 }
 
-/** A message from a gateway: the port of 127.0.0.1 on which it serves, or an error that must end the run. */
-export type GatewayReport = { readonly port: number; readonly isPrivileged: boolean } | { readonly error: string };
+/** A message from a gateway: the Unix socket on which it serves, or an error that must end the run. */
+export type GatewayReport = { readonly socket: string; readonly isPrivileged: boolean } | { readonly error: string };
 
 /** A role's lifecycle hooks. Roles start one at a time: `prepare`, `migrate`, start, `ready`, `afterReady`. */
 export interface RoleHooks {

@@ -115,6 +115,8 @@ export interface PreparedNode {
   readonly caveats?: readonly string[];
   /** Returns the caveats that apply only to the run that just ended. */
   caveatsOfRun?(): readonly string[];
+  /** Why a run cannot pass, if the node has hidden a race since the last call. */
+  takeDoubt?(): string | undefined;
   /**
    * The store's software and version, such as `PostgreSQL 15.4`. Case files record it, and are rejected if the
    * software's name differs.
@@ -233,6 +235,8 @@ export interface SocketCounts {
   connects: number;
   /** Writes to established connections. */
   writes: number;
+  /** The latest path from `UNCLEAR_REDIRECTS`. */
+  redirect?: string | undefined;
 }
 
 /** Node code on a machine, with its own modules, globals, timers and sockets. */

@@ -63,6 +63,7 @@ const SERVICE_OPTIONS: readonly string[] = [
   'client',
   'replicas',
   'secrets',
+  'unconfined',
   'singleRequests',
   'cap',
   'capRoles',
@@ -91,6 +92,7 @@ const ATOMIC_OPTIONS: readonly string[] = [
   'description',
   'expect',
   'secrets',
+  'unconfined',
   'nodes',
   'setup',
   'workload',
@@ -325,7 +327,12 @@ function checkServiceOptions(definition: TestContent): void {
   for (const limit of Object.keys(faultLimits))
     requireKnown('fault limit', limit, ['overlap', ...Object.keys(LIMIT_MINIMA)]);
   checkNumbers(faultLimits, LIMIT_MINIMA, 'faultLimits.');
-  const switches = { singleRequests, 'live.proxies': live.proxies, 'faultLimits.overlap': faultLimits.overlap };
+  const switches = {
+    singleRequests,
+    unconfined: definition.unconfined,
+    'live.proxies': live.proxies,
+    'faultLimits.overlap': faultLimits.overlap,
+  };
   for (const [option, value] of Object.entries(switches))
     if (value !== undefined && typeof value !== 'boolean')
       throw new TypeError(`"${option}" must be true or false, not ${JSON.stringify(value)}.`);

@@ -10,6 +10,7 @@ import { DEFAULT_PRESET } from '../../../nemesis/fault-names.ts';
 import { buildTopology, type Topology, zonePlace } from '../../../simulation/topology.ts';
 import { drawPadding } from '../../../workloads/padding.ts';
 import type { Workload } from '../../../workloads/workload.ts';
+import { doubtingRedirects } from '../clients/redirected-writes.ts';
 import { LOG_MATCH, LOG_SEARCH, type LogMatch } from '../servers/log-watcher.ts';
 import { noUnexpectedExit } from '../servers/no-unexpected-exit.ts';
 import { capGuaranteesOf } from './cap-claim.ts';
@@ -131,6 +132,6 @@ export function withAllGuarantees(test: ServiceTest): Workload {
     return { ...workload, observations, guarantees: [exits, vacuousIf(recovery, () => NO_GUARANTEES), ...compared] };
   const others = askedFor(workload.guarantees, guarantees)
     .filter(({ name }) => name !== RECOVERY.name)
-    .map((guarantee) => withoutUnsentEffects(guarantee, singleRequests));
+    .map((guarantee) => doubtingRedirects(withoutUnsentEffects(guarantee, singleRequests)));
   return { ...workload, observations, guarantees: unlessUntested(others, [exits, recovery, ...implied, ...compared]) };
 }

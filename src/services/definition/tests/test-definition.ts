@@ -211,6 +211,8 @@ export interface TestDefinition<
   readonly recoveryMillis?: number;
   /** Extra secrets to redact from all results, or `false` to turn off redaction entirely. */
   readonly secrets?: Secrets | false;
+  /** Lets a live run without network namespaces start commands that could reach a store outside the test. */
+  readonly unconfined?: boolean;
   readonly live?: LiveSettings<NoInfer<Role>>;
   /** Settings that apply only to Maelstrom programs. */
   readonly maelstrom?: MaelstromSettings;

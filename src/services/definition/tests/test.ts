@@ -112,6 +112,11 @@ export function supervisedRolesOf({ nodes }: Pick<Test, 'nodes'>): readonly stri
   return Object.keys(nodes).filter((role) => isSupervised(nodes[role]!));
 }
 
+/** The roles that run the user's commands, as opposed to Node services and stores. */
+export function commandRolesOf(test: Pick<Test, 'nodes'>): readonly string[] {
+  return supervisedRolesOf(test).filter((role) => test.nodes[role]!.isStore !== true);
+}
+
 /** Whether some role has several real servers that replicate. */
 export function hasCluster(test: Pick<Test, 'nodes'>): boolean {
   return supervisedRolesOf(test).some((role) => isCluster(test.nodes[role]!));

@@ -79,8 +79,10 @@ const IDLE_POLLS = WORKER_IDLE_MILLIS / POLL_MILLIS;
 
 interface ClusterOptions {
   readonly proxies: boolean;
-  /** See `Gateways.ports`. */
-  readonly gatewayPorts: Readonly<Record<string, number>>;
+  /** See `Gateways.sockets`. */
+  readonly gatewaySockets: Readonly<Record<string, string>>;
+  /** Whether the run has a network namespace of its own. */
+  readonly isIsolated: boolean;
   readonly journal: DriverJournal;
   /** Called with an error that must end the run. */
   readonly onFailure: (error: unknown) => void;
@@ -121,7 +123,11 @@ export class LiveCluster {
   readonly #disturbances = new Set<LiveDisturbance>();
   #disturbing: Promise<void> = Promise.resolve();
 
-  constructor(test: ServiceTest, plan: Plan, { proxies, gatewayPorts, journal, onFailure }: ClusterOptions) {
+  constructor(
+    test: ServiceTest,
+    plan: Plan,
+    { proxies, gatewaySockets, isIsolated, journal, onFailure }: ClusterOptions,
+  ) {
     this.test = test;
     this.proxies = proxies;
     this.#journal = journal;
@@ -147,7 +153,17 @@ export class LiveCluster {
     const { hosts, disks } = this;
     if (machines) this.network = new RemoteNetwork(test, this.#machines);
     else if (proxies)
-      this.network = new ProxyNetwork({ test, hosts, disks, calls, gatewayPorts, onUnknown, onForeign, onFailure });
+      this.network = new ProxyNetwork({
+        test,
+        hosts,
+        disks,
+        calls,
+        gatewaySockets,
+        isIsolated,
+        onUnknown,
+        onForeign,
+        onFailure,
+      });
     else this.network = new NamespaceNetwork(test, disks.root, onUnknown);
     this.#readiness = new DefaultReadiness(test, this.network, proxies);
     if (proxies) journal.advise = adviceFor;

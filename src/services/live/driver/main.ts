@@ -3,7 +3,7 @@ import { inspect } from 'node:util';
 import type { Ending } from '../../../definition/run.ts';
 import { CLIENTS } from '../../../nemesis/partition-shapes.ts';
 import { loadTest } from '../../definition/tests/load-test.ts';
-import { forgetForeignStores } from '../foreign-stores.ts';
+import { forgetForeignStores, hideSockets } from '../foreign-stores.ts';
 import { LiveCluster } from './cluster.ts';
 import { DriverJournal } from './journal.ts';
 import type { DriverReport, DriverRequest } from './messages.ts';
@@ -18,15 +18,18 @@ async function run({
   origin,
   plan,
   proxies,
-  gatewayPorts,
+  foreignSockets,
+  gatewaySockets,
   caveats,
 }: Extract<DriverRequest, { type: 'run' }>): Promise<Ending | undefined> {
   try {
     for (const text of caveats) journal.caveat(text);
     const test = await loadTest(origin);
     forgetForeignStores(process.env);
+    const isIsolated = foreignSockets !== undefined;
+    if (isIsolated) await hideSockets(foreignSockets);
     const onFailure = (error: unknown): void => void end({ type: 'failed', message: messageOf(error) });
-    cluster = new LiveCluster(test, plan, { proxies, gatewayPorts, journal, onFailure });
+    cluster = new LiveCluster(test, plan, { proxies, gatewaySockets, isIsolated, journal, onFailure });
     await cluster.start();
     return await runLivePhases(test, plan, cluster, journal);
   } catch (error) {

@@ -11,7 +11,9 @@ export type DriverRequest =
       readonly origin: TestOrigin;
       readonly plan: Plan;
       readonly proxies: boolean;
-      readonly gatewayPorts: Readonly<Record<string, number>>;
+      /** The Unix sockets of the machine's own stores. Undefined if the driver has no namespaces of its own. */
+      readonly foreignSockets: readonly string[] | undefined;
+      readonly gatewaySockets: Readonly<Record<string, string>>;
       readonly caveats: readonly string[];
     }
   | { readonly type: 'archive'; readonly path: string }

@@ -1,6 +1,7 @@
 // All clients in a live run share one process, so socket use is attributed to them by async context.
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { Socket } from 'node:net';
+import { UNCLEAR_REDIRECTS } from '../../definition/clients/http/send.ts';
 import type { SocketCounts } from '../../definition/nodes/node-implementation.ts';
 import type { SocketEndpoint } from './sockets.ts';
 
@@ -27,6 +28,10 @@ function install(): void {
     if (counts === undefined) return;
     counts.connects++;
     owners.set(socket, counts);
+  });
+  UNCLEAR_REDIRECTS.subscribe((path) => {
+    const counts = current.getStore();
+    if (counts !== undefined) counts.redirect = String(path);
   });
   callBefore('_write', countWrite);
   callBefore('_writev', countWrite);

@@ -15,6 +15,7 @@ export interface TcpSocket extends SocketEndpoint {
   readonly peer: SocketEndpoint;
   readonly state: 'listening' | 'established' | 'other';
   readonly inode: string;
+  readonly uid: number;
 }
 
 /**
@@ -28,9 +29,15 @@ export function socketsOf(pid: number | 'self', onlyOpen = false): readonly TcpS
       .split('\n')
       .slice(1)
       .flatMap((line) => {
-        const [, local = '', peer = '', state = '', , , , , , inode = ''] = line.trim().split(/\s+/);
+        const [, local = '', peer = '', state = '', , , , uid, , inode = ''] = line.trim().split(/\s+/);
         if (onlyOpen && inode === '0') return [];
-        return { ...parseEndpoint(local), peer: parseEndpoint(peer), state: STATES[state] ?? 'other', inode };
+        return {
+          ...parseEndpoint(local),
+          peer: parseEndpoint(peer),
+          state: STATES[state] ?? 'other',
+          inode,
+          uid: Number(uid),
+        };
       }),
   );
 }

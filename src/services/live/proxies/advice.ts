@@ -11,6 +11,10 @@ export function describeForeign(host: string, address: string): string {
   return `${host} was blocked from connecting to ${address}, which is not part of the test. ${SERVER_ADVICE}`;
 }
 
+export function describeExposure(way: string): string {
+  return `the run was not started, because ${way}, and without network namespaces nothing keeps a command from reaching that store and migrating it. Stop the server, or override the variable in "env". If the test's commands use only the addresses that it gives them, add unconfined: true to the test. See docs/reference/proxies.md.`;
+}
+
 const PORT_IN_USE = /already in use|connection in use|EADDRINUSE/i;
 const UNRESOLVED =
   /could not translate host|(failed to|could not) resolve|name or service not known|failure in name resolution|nodename nor servname|no address associated|no such host|unknown ?(mysql )?(server )?host|getaddrinfo(?! ENOTFOUND)|lookup \S+ on /i;

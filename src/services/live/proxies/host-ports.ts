@@ -81,8 +81,8 @@ export class HostPorts {
   /** Whether a port accepts a connection; by default, any of the host's known ports. */
   async accepts(only?: number): Promise<boolean> {
     const ports = only === undefined ? this.known : [only];
-    for (const { address, port } of ports.flatMap((known) => this.endpointOf(known) ?? [])) {
-      const probe = connectDirectly(address, port);
+    for (const endpoint of ports.flatMap((known) => this.endpointOf(known) ?? [])) {
+      const probe = connectDirectly(endpoint);
       const [result] = await Promise.allSettled([once(probe, 'connect')]);
       probe.destroy();
       if (result.status === 'fulfilled') return true;

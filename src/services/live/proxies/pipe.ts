@@ -11,6 +11,9 @@ import type { WriteSources } from './write-sources.ts';
 
 const CUT_POLL_MILLIS = 10;
 
+/** A TCP port, a Unix socket, or a store's front in this process. */
+export type PipeServer = SocketEndpoint | { readonly path: string } | Front;
+
 interface PipeOptions {
   readonly to: string;
   /**
@@ -18,7 +21,7 @@ interface PipeOptions {
    * tracking needs it.
    */
   readonly from: () => string;
-  readonly server: SocketEndpoint | Front;
+  readonly server: PipeServer;
   /** Set if the client speaks TLS, and the server does not. */
   readonly secureContext: SecureContext | undefined;
   readonly calls: CallLayer | undefined;
@@ -54,8 +57,7 @@ export class Pipe {
     this.#socket = socket;
     const stream = secureContext ? new TLSSocket(socket, { isServer: true, secureContext }) : socket;
     this.#client = this.#attach(stream, 'request', socket);
-    this.#server =
-      'accept' in server ? this.#enter(server) : this.#attach(connectDirectly(server.address, server.port), 'reply');
+    this.#server = 'accept' in server ? this.#enter(server) : this.#attach(connectDirectly(server), 'reply');
     const transport: Transport = {
       toServer: (bytes) => this.#send('request', bytes),
       toClient: (bytes) => this.#send('reply', bytes),
@@ -166,6 +168,7 @@ export class Pipe {
 
 /** Resets a connection, or just destroys the socket if it is not in a state that allows a reset. */
 export function abort(socket: Socket): void {
-  if (socket.destroyed || socket.connecting || socket.writableEnded) socket.destroy();
+  const isUnix = socket.remotePort === undefined;
+  if (socket.destroyed || socket.connecting || socket.writableEnded || isUnix) socket.destroy();
   else socket.resetAndDestroy();
 }

@@ -1,32 +1,34 @@
 import { AsyncResource } from 'node:async_hooks';
 import { chmodSync, copyFileSync, writeFileSync } from 'node:fs';
 import { createServer, type Server, type Socket } from 'node:net';
-import { basename, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { CLIENTS } from '../../../nemesis/partition-shapes.ts';
 import { packageFile } from '../../../support/package-files.ts';
 import type { CallLayer } from '../../definition/calls/call-layer.ts';
 import type { Front, LiveHost, ProcessCommand } from '../../definition/nodes/live-role.ts';
+import { migratingRolesOf } from '../../definition/nodes/migrations.ts';
 import type { NodeImplementation } from '../../definition/nodes/node-implementation.ts';
 import { type NamedPorts, namedPortsOf } from '../../definition/nodes/readiness.ts';
 import { POLL_MILLIS, startTimeoutOf } from '../../definition/nodes/role-life.ts';
+import { workingFolder } from '../../definition/nodes/working-folder.ts';
 import { ServiceError } from '../../definition/tests/service-error.ts';
-import { aliasesOf, roleOf, type ServiceTest } from '../../definition/tests/test.ts';
+import { aliasesOf, commandRolesOf, roleOf, type ServiceTest } from '../../definition/tests/test.ts';
 import { PRELOAD } from '../../support/programs.ts';
 import { secureContextFor } from '../aliases.ts';
 import type { Disks } from '../driver/disks.ts';
 import type { RunningHost } from '../driver/host.ts';
 import type { LiveDisturbance, LiveNetwork } from '../driver/network.ts';
 import type { SocketEndpoint } from '../driver/sockets.ts';
-import { deadDefaults, STORE_PORTS } from '../foreign-stores.ts';
-import { ADDRESS_ADVICE, SERVER_ADVICE } from './advice.ts';
+import { deadDefaults, findListeningStore, findStoreInEnvFiles, STORE_PORTS } from '../foreign-stores.ts';
+import { ADDRESS_ADVICE, describeExposure, SERVER_ADVICE } from './advice.ts';
 import { HOST_FILES, ProxiedFiles, type RouteTable } from './host-files.ts';
 import { HostPorts } from './host-ports.ts';
 import { layOut, needsOwnAddress } from './layout.ts';
-import { abort, Pipe } from './pipe.ts';
+import { abort, Pipe, type PipeServer } from './pipe.ts';
 import { listenAnywhere, listenNow, LOOPBACK, reservePort } from './ports.ts';
 import { redirectConnections } from './redirect.ts';
-import { listSockets, type OwnedSocket, socketsFromProc } from './socket-table.ts';
+import { isFromThisUser, listSockets, type OwnedSocket, socketsFromProc } from './socket-table.ts';
 import { type AddressBook, translateArguments, translateEnvironment, translateStoreUrls } from './translate.ts';
 import { openWebProxy } from './web-proxy.ts';
 import { WriteSources } from './write-sources.ts';
@@ -42,8 +44,10 @@ interface Options {
   readonly hosts: readonly RunningHost[];
   readonly disks: Pick<Disks, 'root' | 'dataOf'>;
   readonly calls: CallLayer | undefined;
-  /** See `Gateways.ports`. */
-  readonly gatewayPorts: Readonly<Record<string, number>>;
+  /** See `Gateways.sockets`. */
+  readonly gatewaySockets: Readonly<Record<string, string>>;
+  /** Whether the run has a network namespace of its own. */
+  readonly isIsolated: boolean;
   /** Called whenever a host is prevented from reaching an address outside the test. */
   readonly onForeign: (host: string, address: string) => void;
   /** Called for each name that a Node process fails to resolve. */
@@ -62,8 +66,13 @@ interface Member extends Pick<LiveHost, 'name' | 'address' | 'bind'> {
   readonly published: Set<number>;
 }
 
+/** @throws ServiceError if there is a way to a store outside the test */
+function refuseExposure(way: string | undefined): void {
+  if (way !== undefined) throw new ServiceError(describeExposure(way));
+}
+
 /**
- * The network used without namespaces. Each host port maps to a free local port, and each caller reaches it through its
+ * Hosts on one loopback interface. Each host port maps to a free local port, and each caller reaches it through its
  * own proxy, which identifies the caller. Node processes are redirected to the proxies, and other programs get the
  * proxy ports in their command lines. A host with its own loopback address also has proxies there, on its usual ports.
  */
@@ -115,6 +124,7 @@ export class ProxyNetwork implements LiveNetwork {
   }
 
   async open(): Promise<void> {
+    if (this.#isExposed) refuseExposure(findListeningStore());
     // Copy the preload script, since `nobody` may not be able to read it inside the package.
     copyFileSync(packageFile(`dist/${PRELOAD}.cjs`), this.#preload);
     for (const { files } of this.#members) {
@@ -151,6 +161,8 @@ export class ProxyNetwork implements LiveNetwork {
     if (member.node.isStore === true) return commands;
     this.#haveConnected.delete(host);
     const adapted = commands.map((command) => {
+      if (this.#isExposed && command.cwd !== 'data' && command.argv[0] !== process.execPath)
+        refuseExposure(findStoreInEnvFiles(workingFolder(command.cwd, dirname(this.#options.test.file)), command.env));
       const { argv, env } = this.#translate(member, command);
       const options = env['NODE_OPTIONS'] ?? (command.inheritsEnv && process.env['NODE_OPTIONS']) ?? '';
       const NODE_OPTIONS = `--require ${JSON.stringify(this.#preload)} ${options}`.trim();
@@ -199,6 +211,13 @@ export class ProxyNetwork implements LiveNetwork {
 
   async reset(host: string): Promise<void> {
     for (const pipe of this.#pipes) if (pipe.touches(host)) pipe.reset();
+  }
+
+  /** Whether nothing keeps the test's commands from the machine's own stores, and the user has not accepted that. */
+  get #isExposed(): boolean {
+    const { test, isIsolated } = this.#options;
+    const hasCommands = commandRolesOf(test).length + migratingRolesOf(test).length > 0;
+    return hasCommands && !isIsolated && test.unconfined !== true;
   }
 
   get #preload(): string {
@@ -362,6 +381,8 @@ export class ProxyNetwork implements LiveNetwork {
     const secureContext = to.node.aliases !== undefined && port === HTTPS ? this.#secureContext : undefined;
     const accept = async (socket: Socket): Promise<void> => {
       socket.on('error', () => undefined);
+      // The gateway to an existing server asks for no password, and other users share this loopback interface.
+      if (to.node.live?.server && !this.#options.isIsolated && !(await isFromThisUser(socket))) return abort(socket);
       const server = await this.#findServer(to, secureContext ? HTTP : port);
       if (server === undefined || socket.destroyed || socket.readableEnded) return abort(socket);
       let sender: string | undefined;
@@ -383,13 +404,9 @@ export class ProxyNetwork implements LiveNetwork {
     return createServer({ allowHalfOpen: true, noDelay: true }, (socket) => void accept(socket).catch(onFailure));
   }
 
-  async #findServer(
-    { name, node, front, ports, published }: Member,
-    port: number,
-  ): Promise<SocketEndpoint | Front | undefined> {
+  async #findServer({ name, node, front, ports, published }: Member, port: number): Promise<PipeServer | undefined> {
     if (port === node.live?.front?.port) return front;
-    if (node.live?.server && port === node.live.storePort)
-      return { address: LOOPBACK, port: this.#options.gatewayPorts[name]! };
+    if (node.live?.server && port === node.live.storePort) return { path: this.#options.gatewaySockets[name]! };
     // A program that idles during its migrations can be considered ready before it listens. Hold connections until it
     // opens a port.
     const isLate = (): boolean => node.live?.mayNotListen === true && published.size === 0 && ports.known.length === 0;

@@ -6,7 +6,7 @@ import { resolve } from 'node:path';
 import { FIRST_EPHEMERAL, LOOPBACK } from './ports.ts';
 
 const LOCAL = /^(localhost|127\.[\d.]+|0\.0\.0\.0|::1?|::ffff:127\.0\.0\.1)$/;
-const STORE_SOCKET = /\.s\.PGSQL\.\d+$|(mysql|mariadb|redis|valkey|mongodb)[^/]*\.sock$/;
+export const STORE_SOCKET: RegExp = /\.s\.PGSQL\.\d+$|(mysql|mariadb|redis|valkey|mongodb)[^/]*\.sock$/;
 
 /** The run as one process sees it. All real ports are on 127.0.0.1. */
 export interface Routing {
@@ -32,8 +32,9 @@ interface Options {
 const connect = Reflect.get(Socket.prototype, 'connect') as (this: Socket, ...args: unknown[]) => Socket;
 
 /** Connects to a real address. */
-export function connectDirectly(address: string, port: number): Socket {
-  return connect.call(new Socket({ allowHalfOpen: true }).setNoDelay(), port, address);
+export function connectDirectly(to: { address: string; port: number } | { path: string }): Socket {
+  const options = 'path' in to ? { path: to.path } : { host: to.address, port: to.port };
+  return connect.call(new Socket({ allowHalfOpen: true }).setNoDelay(), options);
 }
 
 /** Makes these lowercase host names resolve to these addresses in this process. */

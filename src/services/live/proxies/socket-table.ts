@@ -1,7 +1,8 @@
 // Finds which host owns each TCP socket. Needed only for programs whose addresses cannot be translated.
 import { execFile } from 'node:child_process';
 import { existsSync, readdirSync, readlinkSync } from 'node:fs';
-import { findProgram } from '../../support/machine.ts';
+import type { Socket } from 'node:net';
+import { canBecomeNobody, findProgram, NOBODY } from '../../support/machine.ts';
 import { unlessExited } from '../../support/processes.ts';
 import type { RunningHost } from '../driver/host.ts';
 import { type SocketEndpoint, socketsOf, type TcpSocket } from '../driver/sockets.ts';
@@ -9,7 +10,7 @@ import { canListen, WILDCARD } from './ports.ts';
 
 type Owner = Pick<RunningHost, 'name' | 'pids' | 'groups'>;
 
-export interface OwnedSocket extends Omit<TcpSocket, 'inode'> {
+export interface OwnedSocket extends Omit<TcpSocket, 'inode' | 'uid'> {
   /** Undefined if no host owns the socket. */
   readonly host: string | undefined;
 }
@@ -33,15 +34,11 @@ export function socketsFromProc(hosts: readonly Owner[]): readonly OwnedSocket[]
       unlessExited(() => readlinkSync(`/proc/${pid}/fd/${fd}`)),
     );
   const owners = new Map(hosts.flatMap(({ name, pids }) => pids.flatMap(linksOf).map((link) => [link, name])));
-  return sockets.map(({ inode, ...socket }) => ({ ...socket, host: owners.get(`socket:[${inode}]`) }));
+  return sockets.map(({ inode, uid: _, ...socket }) => ({ ...socket, host: owners.get(`socket:[${inode}]`) }));
 }
 
 export async function socketsFromLsof(hosts: readonly Owner[]): Promise<readonly OwnedSocket[]> {
-  const lsof = findProgram('lsof');
-  if (lsof === undefined) return [];
-  const flags = ['-nP', '-w', '-iTCP', '-sTCP:LISTEN,ESTABLISHED', '-Fgn'];
-  // The exit code is ignored, since lsof also fails if one of the states has no socket.
-  const output = await new Promise<string>((resolve) => void execFile(lsof, flags, (_, stdout) => resolve(stdout)));
+  const output = await runLsof(['-nP', '-w', '-iTCP', '-sTCP:LISTEN,ESTABLISHED', '-Fgn']);
   let host: string | undefined;
   return output.split('\n').flatMap((line): OwnedSocket[] => {
     if (line.startsWith('g')) host = hosts.find(({ groups }) => groups.includes(Number(line.slice(1))))?.name;
@@ -50,6 +47,27 @@ export async function socketsFromLsof(hosts: readonly Owner[]): Promise<readonly
     const state = peer === undefined ? 'listening' : 'established';
     return [{ ...parseEndpoint(local), peer: parseEndpoint(peer ?? '*:0'), state, host }];
   });
+}
+
+/**
+ * Whether a connection comes from this user, or from `nobody` if root runs hosts as that user. False if neither /proc nor
+ * `lsof` can tell.
+ */
+export async function isFromThisUser({ remotePort, localPort }: Socket): Promise<boolean> {
+  const users = [process.getuid!(), ...(canBecomeNobody() ? [NOBODY] : [])];
+  if (hasProc())
+    return socketsOf('self', true).some(
+      ({ port, peer, uid }) => port === remotePort && peer.port === localPort && users.includes(uid),
+    );
+  const flags = ['-nP', '-w', '-a', `-iTCP:${remotePort}`, `-u${users.join()}`, '-Fn'];
+  return (await runLsof(flags)).includes(`:${remotePort}->`);
+}
+
+/** The exit code is ignored, since lsof also fails if one of its selections has no socket. */
+function runLsof(flags: readonly string[]): Promise<string> {
+  const lsof = findProgram('lsof');
+  if (lsof === undefined) return Promise.resolve('');
+  return new Promise((resolve) => void execFile(lsof, flags, (_, stdout) => resolve(stdout)));
 }
 
 function parseEndpoint(text: string): SocketEndpoint {

@@ -18,7 +18,7 @@ export function openWebProxy(
     if (!URL.canParse(url)) return undefined;
     const { hostname, port } = new URL(url);
     const real = route(hostname, Number(port || 80));
-    return real === undefined ? undefined : connectDirectly(LOOPBACK, real);
+    return real === undefined ? undefined : connectDirectly({ address: LOOPBACK, port: real });
   };
   const proxy = createServer((request, response) => {
     const { url = '', method, headers, socket } = request;

@@ -1,4 +1,5 @@
 import { execFile } from 'node:child_process';
+import { readdirSync } from 'node:fs';
 import { mkdir, readFile, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
@@ -13,6 +14,9 @@ import type { RemoteMachine } from './remote-machine.ts';
 /** This folder exists on Linux and macOS and, unlike /tmp, is on a real disk. */
 const PARENT = '/var/tmp';
 const MAX_COPY_MEBIBYTES = 1_024;
+const PRIVATE =
+  /^\.|^id_(rsa|dsa|ecdsa|ed25519)|^(secrets?|credentials)\.(json|ya?ml|toml)$|\.(env|pem|key|p12|pfx|tfstate|tfvars)$/;
+const PACKAGES = /^(node_modules|site-packages)$/;
 
 /**
  * A folder on each host's machine. `prepare` fills a local folder with the same path, so the paths that it writes into
@@ -61,7 +65,7 @@ export class RemoteDisks extends Disks {
     return this.change(host, async () => {
       await fill('data', this.#prepared.get(host)!);
       if (!this.#needsTestFolder(host)) return;
-      this.#testFolder ??= pack(this.#directory, '--exclude=.git', '--exclude=./reports');
+      this.#testFolder ??= this.#packTestFolder();
       await fill('changes', await this.#testFolder);
     });
   }
@@ -98,11 +102,31 @@ export class RemoteDisks extends Disks {
     return copy;
   }
 
+  #packTestFolder(): Promise<Buffer> {
+    const commands = [...this.#machines.keys()].flatMap(this.#commandsOf);
+    const words = commands.flatMap(({ cwd, argv, env }) => [cwd, ...argv, ...Object.values(env)]);
+    const withheld = findPrivateFiles(this.#directory, new Set(words.join(' ').split(/[^\w.-]+/)));
+    const patterns = withheld.map((path) => path.replaceAll(/[*?[\\]/g, '\\$&'));
+    return pack(this.#directory, ...['./reports', ...patterns].map((pattern) => `--exclude=${pattern}`));
+  }
+
   #needsTestFolder(host: string): boolean {
     return this.#commandsOf(host).some(
       ({ cwd, argv, env }) => cwd !== 'data' || [...argv, ...Object.values(env)].join().includes(this.#directory),
     );
   }
+}
+
+/**
+ * Lists the hidden entries and key files below a folder, which is where credentials are kept, as `./path`.
+ * @param named the file names that a server's command mentions. It needs those files.
+ */
+export function findPrivateFiles(root: string, named: ReadonlySet<string>, folder = '.'): readonly string[] {
+  return readdirSync(join(root, folder), { withFileTypes: true }).flatMap((entry) => {
+    const path = `${folder}/${entry.name}`;
+    if (PRIVATE.test(entry.name)) return named.has(entry.name) ? [] : [path];
+    return entry.isDirectory() && !PACKAGES.test(entry.name) ? findPrivateFiles(root, named, path) : [];
+  });
 }
 
 async function pack(folder: string, ...flags: readonly string[]): Promise<Buffer> {

@@ -2,8 +2,9 @@
 import { realpathSync, statSync } from 'node:fs';
 import { basename, dirname, join, normalize, relative, resolve } from 'node:path';
 import { cacheFolder } from '../../../support/build-cache.ts';
-import { isReadableFile, labelOf, labelOfFile, LOADED_FILE } from '../../../support/content-label.ts';
+import { isReadableFile, labelOfFile, LOADED_FILE } from '../../../support/content-label.ts';
 import { MICROS_PER_SECOND } from '../../../support/units.ts';
+import { labelOfSecret } from '../../../support/variables.ts';
 import { DISK_MEBIBYTES } from '../../definition/nodes/live-role.ts';
 import type { PathListener } from '../../definition/nodes/node-implementation.ts';
 import { allHosts, type Test } from '../../definition/tests/test.ts';
@@ -42,11 +43,11 @@ export function describeLaunches(test: Test, role: string, launches: readonly La
   const files = launches.flatMap(({ argv, cwd }) => argv.slice(1).map((argument) => resolve(cwd, argument)));
   return Object.fromEntries([
     [`the folder of the programs of ${role}`, listed(launches.flatMap(programsOf).map(({ path }) => dirname(path)))],
-    [`the command line of ${role}`, labelOf(JSON.stringify(launches.map(({ argv }) => argv.slice(1))))],
+    [`the command line of ${role}`, labelOfSecret(JSON.stringify(launches.map(({ argv }) => argv.slice(1))))],
     [`the working directory of ${role}`, listed(launches.map(({ cwd }) => cwd))],
     ...variables.map(([name, value]) => [
       `${name} of ${role}`,
-      value === inherited[name] ? value : labelOf(String(value)),
+      value === inherited[name] ? value : labelOfSecret(String(value)),
     ]),
     ...files.filter(isReadableFile).map((path) => [`file ${relative(dirname(test.file), path)}`, labelOfFile(path)]),
   ]);

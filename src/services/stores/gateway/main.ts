@@ -1,7 +1,9 @@
 // Entry point of the gateway process, which sits between a live run and an existing database server. See `Gateways`.
 import { once } from 'node:events';
-import { type AddressInfo, createServer, type Socket } from 'node:net';
+import { createServer, type Socket } from 'node:net';
+import { join } from 'node:path';
 import type { GatewayReport, RunningServer } from '../../definition/nodes/live-role.ts';
+import { makeTemporaryFolder } from '../../support/temporary-folder.ts';
 import { within } from '../../support/within.ts';
 import { GATEWAYS } from '../catalogue.ts';
 import { ConnectionClosed, type Gateway, MessageStream } from './gateway.ts';
@@ -15,7 +17,7 @@ const ended = new Promise((resolve) => {
 
 async function serve(gateway: Gateway): Promise<void> {
   const clients = new Set<Socket>();
-  const listener = createServer({ noDelay: true }, (socket) => {
+  const listener = createServer((socket) => {
     clients.add(socket.on('close', () => clients.delete(socket)));
     gateway.serve(new MessageStream(socket)).then(
       () => socket.end(),
@@ -23,8 +25,10 @@ async function serve(gateway: Gateway): Promise<void> {
       (error: Error) => (error instanceof ConnectionClosed ? socket.end() : report({ error: error.message })),
     );
   });
-  await once(listener.listen(0, '127.0.0.1'), 'listening');
-  report({ port: (listener.address() as AddressInfo).port, isPrivileged: gateway.isPrivileged });
+  // The gateway asks for no password, so only this user may enter its folder. TMPDIR may be too long for a socket.
+  const path = join(makeTemporaryFolder('capcheck-gateway-', '/tmp'), 'socket');
+  await once(listener.listen(path), 'listening');
+  report({ socket: path, isPrivileged: gateway.isPrivileged });
   await ended;
   listener.close();
   for (const socket of clients) socket.destroy();

@@ -4,7 +4,7 @@ import { DatabaseError, serialize } from 'pg-protocol';
 import type { BackendMessage, DataRowMessage } from 'pg-protocol/dist/messages.js';
 import { Parser } from 'pg-protocol/dist/parser.js';
 import { importPackage } from '../../support/machine.ts';
-import { PORT, POSTGRES, SOCKET } from './engine.ts';
+import { INTERNAL, PORT, POSTGRES, SOCKET } from './engine.ts';
 import { encodeQuery } from './wire.ts';
 
 /** A superuser connection. */
@@ -42,8 +42,7 @@ export async function openSession(host: string): Promise<AdminSession> {
     });
   socket.on('data', (bytes: Buffer) => parser.parse(bytes, receive));
   socket.on('error', fail).on('close', () => fail(new Error('the server closed the connection')));
-  // `pauses.c` never pauses a session with this application name.
-  await send(serialize.startup({ user: POSTGRES, database: POSTGRES, application_name: 'capcheck-internal' }));
+  await send(serialize.startup({ user: POSTGRES, database: POSTGRES, application_name: INTERNAL }));
   return {
     query: (sql, copyInput) => send(encodeQuery(sql, copyInput)),
     close: () => void socket.end(serialize.end()),

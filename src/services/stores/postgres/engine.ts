@@ -10,6 +10,9 @@ export const SOCKET = '.s.PGSQL.5432';
 /** The superuser, and the only database. */
 export const POSTGRES = 'postgres';
 
+/** The application name of capcheck's own sessions. `pauses.c` never pauses them. */
+export const INTERNAL = 'capcheck-internal';
+
 /** Runs SQL in one transaction, as the superuser. Throws a `DatabaseError`. */
 export type Query = (sql: string, copyInput?: string) => Rows;
 
@@ -28,6 +31,8 @@ export interface PostgresEngine<Kept = unknown> {
   keep(): Kept;
   /** Starts a server that runs until the machine stops. Data committed during earlier boots is preserved. */
   start(machine: Machine): InspectableServer;
+  /** Whether the engine has run, since the last call, statements that could have raced on a real server. */
+  takeHiddenRace?(): boolean;
   close?(): void;
 }
 

@@ -160,6 +160,7 @@ export async function embeddedPostgres(
   });
   environment.isSealed = true;
   const restoreInitial = takeSnapshot(module, 0);
+  let hasHiddenRace = false;
 
   return {
     name: `PGlite ${PGLITE.version}`,
@@ -170,7 +171,13 @@ export async function embeddedPostgres(
     },
     start(machine) {
       environment.boot(machine);
-      return new SharedSession(execute, greeting, machine.host.randomBelow(2 ** 30) / 2 ** 30, schema);
+      const seed = machine.host.randomBelow(2 ** 30) / 2 ** 30;
+      return new SharedSession(execute, greeting, seed, schema, () => (hasHiddenRace = true));
+    },
+    takeHiddenRace() {
+      const result = hasHiddenRace;
+      hasHiddenRace = false;
+      return result;
     },
   };
 }

@@ -27,6 +27,7 @@ import { applySchema } from './schema.ts';
 import { hasRealPostgres, realPostgres } from './server.ts';
 import { Startup } from './startup.ts';
 import { saveTables } from './tables.ts';
+import { describePglite } from './unsupported.ts';
 
 const URL_FORM = {
   store: 'postgres',
@@ -49,7 +50,7 @@ export interface PostgresOptions extends StoreOptions, UrlOption {
   readonly schema?: string | readonly string[];
   /**
    * `server` uses the installed PostgreSQL (Linux only). `embedded` uses PGlite, which runs one transaction at a time
-   * and so hides races between transactions. Default: `$CAPCHECK_POSTGRES` if set, or else `server` if available.
+   * and so cannot pass a service that uses transactions. Default: `$CAPCHECK_POSTGRES` if set, or else `server` if available.
    */
   readonly engine?: 'server' | 'embedded';
   /**
@@ -110,7 +111,7 @@ export function postgres(options: PostgresOptions = {}): NodeDefinition {
   }
   return defineNode({
     ...store,
-    async prepare({ directory }) {
+    async prepare({ role, directory }) {
       const files = readSqlFiles('postgres', schema, directory);
       const roles = new Set<string>();
       const initialize = (query: Query): void => {
@@ -128,6 +129,7 @@ export function postgres(options: PostgresOptions = {}): NodeDefinition {
           machine.noteLimit(isReal ? 'postgres-statements' : 'pglite');
           return serve(machine, engine.start(machine), roles, isReal ? 0 : PGLITE_KEEP_ALIVE_MICROS);
         },
+        takeDoubt: () => (engine.takeHiddenRace?.() === true ? describePglite(role) : undefined),
         close: () => engine.close?.(),
       };
     },

@@ -2,7 +2,7 @@ import { DatabaseError, serialize } from 'pg-protocol';
 import type { BackendMessage, DataRowMessage, Field, RowDescriptionMessage } from 'pg-protocol/dist/messages.js';
 import { Parser } from 'pg-protocol/dist/parser.js';
 import type { Querier, QueryResult, QueryRows } from '../../definition/nodes/node-implementation.ts';
-import { PORT, POSTGRES } from './engine.ts';
+import { INTERNAL, PORT, POSTGRES } from './engine.ts';
 
 /** The classes of SQLSTATE that concern the server or other sessions, not the query. */
 const TRANSIENT = /^(08|40|53|55|57|58|XX)/;
@@ -65,7 +65,7 @@ export function runQueries(
     onEnd: () => finish({ failure: 'the server closed the connection' }),
     onError: (code) => finish({ failure: code }),
   });
-  connection.write(serialize.startup({ user: POSTGRES, database: POSTGRES }));
+  connection.write(serialize.startup({ user: POSTGRES, database: POSTGRES, application_name: INTERNAL }));
 }
 
 function resultOf(columns: readonly Field[] | undefined, rows: readonly Record<string, unknown>[]): QueryResult {

@@ -20,7 +20,7 @@ import { obstacleTo, type ServerProgram, Workspace } from '../../hosts/lockstep/
 import { compileLibrary } from '../../support/compile-c.ts';
 import { type Image, readImage, writeImage } from '../../support/folder-image.ts';
 import { formatFlags } from '../command-store.ts';
-import { POSTGRES, type PostgresEngine, type Query } from './engine.ts';
+import { INTERNAL, POSTGRES, type PostgresEngine, type Query } from './engine.ts';
 import { readLockWaits } from './lock-waits.ts';
 import { initdbFromCache, programPath } from './programs.ts';
 import { encodeQuery, messageReader, rowsOf } from './wire.ts';
@@ -155,7 +155,7 @@ function connect(server: LockstepServer): Query {
     throw new ServiceError('a statement in the schema sleeps, for example with pg_sleep');
   };
   // `pauses.c` doesn't add pauses to sessions with this application name.
-  ask(serialize.startup({ user: POSTGRES, application_name: 'capcheck-internal' }));
+  ask(serialize.startup({ user: POSTGRES, application_name: INTERNAL }));
   return (sql, copyInput) => ask(encodeQuery(sql, copyInput));
 }
 

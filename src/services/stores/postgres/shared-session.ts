@@ -1,6 +1,7 @@
 import { serialize } from 'pg-protocol';
 import type { Peer, StoreSession } from '../../hosts/tcp/session.ts';
-import { type InspectableServer, POSTGRES, type Query } from './engine.ts';
+import { sqlRequest } from '../sql/statement.ts';
+import { type InspectableServer, INTERNAL, POSTGRES, type Query } from './engine.ts';
 import type { LockWait } from './lock-waits.ts';
 import { bodiesOf, needsServer, refuseUnsupported } from './unsupported.ts';
 import {
@@ -22,6 +23,7 @@ const LISTEN = /(?:^|;)\s*(un)?listen\s+(?:"((?:[^"]|"")+)"|([\w$]+|\*))/gi;
 const CUSTOM_SETTING = /\b(?:set\s+(?:(?:session|local)\s+)?|set_config\s*\(\s*'+)("?\w+(?:"?\."?\w+)+)/gi;
 /** A read that can tell an empty custom setting from an undefined one. */
 const CUSTOM_READ = /(?:(?<!\bnullif\s*\(\s*)\bcurrent_setting\s*\(\s*'|(?:^|;)\s*show\s+)("?\w+(?:\.\w+)+)/gi;
+const TRIGGER = /\bcreate\s+(or\s+replace\s+)?(constraint\s+)?(trigger|rule)\b/i;
 const SET_OF_UPDATE = /\bupdate\s+(?:[\w."]+\s+){0,3}?set\b/gi;
 
 interface Client {
@@ -32,6 +34,8 @@ interface Client {
    */
   readonly pid: number;
   readonly state: SessionState;
+  /** Set for capcheck's own connections. */
+  readonly isInternal: boolean;
   /** Messages that wait for the session. */
   readonly inbox: WireMessage[];
   /** The last SQL text that the client sent. */
@@ -42,6 +46,7 @@ interface Client {
 export class SharedSession implements InspectableServer {
   readonly #execute: (request: Buffer) => Buffer;
   readonly #greeting: Buffer;
+  readonly #onHiddenRace: () => void;
   readonly #settingUses = new SettingUses();
   readonly #clients = new Set<Client>();
   /** The clients with messages, in order of arrival. */
@@ -50,17 +55,27 @@ export class SharedSession implements InspectableServer {
   #owner: Client | undefined = undefined;
   #activeSettings: string | undefined = undefined;
   #hasUnlistened = false;
+  #hasTriggers: boolean;
   #connections = 0;
 
   /**
    * @param greeting the reply to a startup message
    * @param seed of `random()`, between 0 and 1
    * @param schema the SQL that the database has executed
+   * @param onHiddenRace called for a request whose steps another connection could come between on a real server
    */
-  constructor(execute: (request: Buffer) => Buffer, greeting: Buffer, seed: number, schema: readonly string[]) {
+  constructor(
+    execute: (request: Buffer) => Buffer,
+    greeting: Buffer,
+    seed: number,
+    schema: readonly string[],
+    onHiddenRace: () => void,
+  ) {
+    this.#onHiddenRace = onHiddenRace;
     this.#execute = execute;
     this.#greeting = greeting;
     for (const sql of schema) this.#settingUses.add(sql);
+    this.#hasTriggers = schema.some((sql) => TRIGGER.test(sql));
     // PGlite's session survives a simulated crash, so clear any state left by the previous boot.
     this.#rollBack();
     this.#query('discard all');
@@ -72,6 +87,7 @@ export class SharedSession implements InspectableServer {
       peer,
       pid: FIRST_PID + this.#connections++,
       state: new SessionState(parameters, this.#settingUses),
+      isInternal: parameters['application_name'] === INTERNAL,
       inbox: [],
     };
     refuseUnsupported(client.state.settings, 'client');
@@ -133,6 +149,7 @@ export class SharedSession implements InspectableServer {
     for (const sql of request.flatMap((message) => sqlOf(message) ?? [])) {
       refuseUnsupported(sql, 'client');
       state.onStatement(sql);
+      this.#hasTriggers ||= TRIGGER.test(sql);
       client.statement = sql;
     }
     const reply = this.#execute(encode(...request.map((message) => withPrefix(message, `${client.pid}:`))));
@@ -144,9 +161,17 @@ export class SharedSession implements InspectableServer {
     }
     // After an error, PGlite also sends ReadyForQuery before the request has ended.
     const ready = messages.findLast(({ type }) => type === 'Z');
+    if (this.#clients.size > 1 && !client.isInternal && this.#hasSteps(request, ready)) this.#onHiddenRace();
     if (ready === undefined || !request.some(endsRequest)) return;
     client.peer.write(encode(ready));
     if (ready.body.toString() === 'I') this.#release(client);
+  }
+
+  #hasSteps(request: readonly WireMessage[], ready: WireMessage | undefined): boolean {
+    const isInTransaction = ready !== undefined && ready.body.toString() !== 'I';
+    if (isInTransaction || request.filter(({ type }) => type === 'E').length > 1) return true;
+    const statements = request.flatMap((message) => sqlOf(message) ?? []).map((sql) => sqlRequest(sql, 'postgres'));
+    return statements.some(({ kind, isCompound }) => isCompound ?? (kind === 'write' && this.#hasTriggers));
   }
 
   #complete(client: Client, tag: string): void {

@@ -7,6 +7,7 @@ import { type Catalogue, inspect } from '../sql/footprint.ts';
 import { type Sequence, Sequences } from '../sql/sequences.ts';
 import { openSession } from './connection.ts';
 import { CREATE_GATES, HAS_LOCK_WAIT, PASS_GATE, stallInTriggers } from './stall.ts';
+import { describePglite } from './unsupported.ts';
 
 /** Objects with a lower OID are built into PostgreSQL. */
 const FIRST_USER_OID = 16_384;
@@ -217,9 +218,7 @@ export async function saveTables(host: string): Promise<Snapshot> {
         async gapsIn(calls) {
           const gaps = (JSON.parse((await query(NEW_TABLES)) || '[]') as string[]).map(describeNewTable);
           if (hasOneSession && calls.some((call) => call.transaction !== undefined || hasSteps(call)))
-            gaps.push(
-              `${host} is PGlite, in which transactions cannot race; install PostgreSQL or, on macOS, use \`capcheck live\``,
-            );
+            gaps.push(describePglite(host));
           return gaps;
         },
       },

@@ -55,6 +55,11 @@ export function needsServer(feature: string): NotSimulatedError {
   );
 }
 
+/** Why a test whose transactions ran on PGlite cannot pass. */
+export function describePglite(host: string): string {
+  return `${host} is PGlite, in which transactions cannot race; install PostgreSQL or, on macOS, use \`capcheck live\``;
+}
+
 /** @throws ServiceError if the SQL has a feature that needs a real server */
 export function refuseUnsupported(sql: string, source: 'schema' | 'client'): void {
   const refuse = (patterns: Patterns, text: string): void => {

@@ -102,7 +102,9 @@ test.each([
   ['the items of a PostgreSQL array', `select 1 from t where token = any('{${KEY_LINES.join()}}')`],
   ['the fields of its JSON', { GOOGLE_CREDENTIALS: JSON.stringify({ a: KEY_LINES[0], b: [KEY_LINES[1]] }) }],
 ])('a secret is also known by %s', (_, secret) => {
-  expect(new Redactor({}).learn(secret).redact(keyOf(KEY_LINES))).toEqual(keyOf(KEY_LINES.map(placeholderOf)));
+  expect(new Redactor({}).learn(secret).redact(keyOf(KEY_LINES))).toEqual(
+    keyOf(KEY_LINES.map((line) => placeholderOf(line))),
+  );
 });
 
 test('a secret inside another is also known on its own', () => {
@@ -110,7 +112,7 @@ test('a secret inside another is also known on its own', () => {
 });
 
 test('a listed value is also known by its lines', () => {
-  expect(redact(KEY_LINES, { values: [KEY_LINES.join('\n')] })).toEqual(KEY_LINES.map(placeholderOf));
+  expect(redact(KEY_LINES, { values: [KEY_LINES.join('\n')] })).toEqual(KEY_LINES.map((line) => placeholderOf(line)));
 });
 
 test.each<(values: readonly string[]) => readonly string[]>([
@@ -132,7 +134,7 @@ test.each<(values: readonly string[]) => readonly string[]>([
     ].map((line) => ({ ...line, stream: 'stdout' as const, micros: 0, operation: -1 })),
   );
   expect(new Redactor({}).learnAcrossLines(output).redact(print(KEY_LINES))).toEqual(
-    print(KEY_LINES.map(placeholderOf)),
+    print(KEY_LINES.map((line) => placeholderOf(line))),
   );
 });
 
@@ -191,3 +193,9 @@ test.each([
   { values: ['short'] },
   { values: [undefined] },
 ])('refuses the option %j', (secrets) => expect(() => checkSecrets(secrets as Secrets)).toThrow(/secrets/));
+
+test('a guess cannot be tested against a placeholder without its key', () => {
+  const hide = (key: string): unknown => new Redactor({ key }).redact({ password: 'hunter2' });
+  expect(hide('one')).toEqual(hide('one'));
+  expect(hide('one')).not.toEqual(hide('another'));
+});

@@ -17,18 +17,21 @@ test.each([
   ['holds', (token: string) => token.startsWith('v2.')],
   ['violated', (token: string) => !token.startsWith('v2.')],
   ['holds', (token: string) => token.split('.')[1]!.length > 0],
-])('a verdict that depends on the form of a secret stays %s, also for the saved history', (verdict, isValid) => {
+])('a verdict that depends on the form of a secret stays %s, also for the saved run', (verdict, isValid) => {
   const guarantee: Guarantee = {
     ...RECOVERY,
     check: ({ operations }) =>
       isValid((operations[1]!.value as typeof value).token)
         ? { verdict: 'holds', exercised: { tokens: 1 } }
-        : { verdict: 'violated', exercised: {}, anomalies: [{ kind: 'invalid', ...sentence`The token is invalid.` }] },
+        : {
+            verdict: 'violated',
+            exercised: {},
+            anomalies: [{ kind: 'invalid', ...sentence`${value.token} is invalid.` }],
+          },
   };
   const check = (one: History) =>
     checkClaim(one, { guarantees: [guarantee], tradeoffs: [], operations: { login: { access: 'write' } } });
   const { run, claimResult } = checkAndRedact({ history } as Run, {}, check);
-  expect([claimResult.verdict, check(run.history).verdict]).toEqual([verdict, verdict]);
-  expect(claimResult.caveats).toEqual([expect.stringMatching(/^Not redacted.*: "token"\.$/)]);
-  expect(JSON.stringify(run.history.operations)).not.toContain('hunter2');
+  expect([claimResult.verdict, checkAndRedact(run, {}, check).claimResult.verdict]).toEqual([verdict, verdict]);
+  expect(JSON.stringify([run, run.history.operations, claimResult])).not.toMatch(/hunter2|abcdef123/);
 });

@@ -73,7 +73,7 @@ export interface HttpMethods {
   readonly delete: HttpMethods['get'];
 }
 
-/** Options for `http.client`. `headers` and `refusals` are defaults that each request can extend. */
+/** Options for `http.client`. `headers`, `refusals` and `successes` are defaults that each request can extend. */
 export interface HttpClientOptions extends RequestOptions {
   /** The URL prefix, such as `http://api:3000/v1`. A function is called on every request, so it can `pick` a host. */
   readonly baseUrl: string | (() => string);
@@ -137,13 +137,14 @@ export const http: Http = {
     checkOptionNames('http.client()', Object(options), ['baseUrl', 'cookies', ...REQUEST_OPTIONS]);
     if (!['string', 'function'].includes(typeof options?.baseUrl))
       throw new TypeError(`http.client() needs a base URL, as in { baseUrl: 'http://api:3000' }.`);
-    const { baseUrl, cookies, headers, refusals } = options;
+    const { baseUrl, cookies, headers, refusals, successes } = options;
     const jar = new CookieJar(cookies);
     const methods = methodsOf((request) => {
       const url = joinUrl(typeof baseUrl === 'string' ? baseUrl : baseUrl(), request.url);
       const merged = {
         headers: mergeHeaders(headers, request.headers),
         refusals: { ...refusals, ...request.refusals },
+        ...(successes && { successes: [...successes, ...(request.successes ?? [])] }),
       };
       return send({ ...request, ...merged, url }, jar);
     });

@@ -8,6 +8,9 @@ import { fetchOnce } from './fetch-once.ts';
 /** Publishes an `Exchange` for each `http` request. A channel works even across copies of this package. */
 export const EXCHANGES: Channel = channel('capcheck:http');
 
+/** Publishes the path of a page to which a write was redirected, unless the request declares what that means. */
+export const UNCLEAR_REDIRECTS: Channel = channel('capcheck:http-redirect');
+
 const MAX_BODY_CHARACTERS = 160;
 
 const FORM_TYPE = 'application/x-www-form-urlencoded';
@@ -27,9 +30,14 @@ export interface RequestOptions {
    * redirects to a page that fails, the outcome is unknown.
    */
   readonly refusals?: Readonly<Record<number | `/${string}`, string>>;
+  /**
+   * The pages to which a successful write redirects. `/orders` also matches `/orders/7`. After a redirect to any other
+   * page, the outcome is unknown. Without this list, no violation may rest on the success of a redirected write.
+   */
+  readonly successes?: readonly `/${string}`[];
 }
 
-export const REQUEST_OPTIONS: readonly (keyof RequestOptions)[] = ['headers', 'refusals'];
+export const REQUEST_OPTIONS: readonly (keyof RequestOptions)[] = ['headers', 'refusals', 'successes'];
 
 export interface HttpRequest extends RequestOptions {
   readonly method: string;
@@ -51,6 +59,7 @@ export async function send(request: HttpRequest, jar: CookieJar): Promise<unknow
   if (invalid !== undefined) throw new TypeError(`invalid key "${invalid}" in refusals: expected a status or a path`);
   let { body, headers } = encodeBody(request.body, mergeHeaders(request.headers));
   let url = parseUrl(request.url);
+  const first = url;
   const { hostname } = url;
   for (let redirects = 0; ; redirects++) {
     // The test's own hosts have no dot in their names. A redirect to any other host leads to an external service, which
@@ -74,7 +83,11 @@ export async function send(request: HttpRequest, jar: CookieJar): Promise<unknow
     exchange.response = { status, body: text };
     const reason = refusals?.[status];
     if (reason !== undefined) throw new Refused(reason);
-    if (response.ok) return parseBody(text, response);
+    if (response.ok) {
+      if (request.method !== 'GET' && asFolder(url.pathname) !== asFolder(first.pathname))
+        checkRedirect(request, url.pathname);
+      return parseBody(text, response);
+    }
     const location = response.headers.get('location');
     if (!REDIRECTS.includes(status) || location === null || redirects === MAX_REDIRECTS)
       throw new HttpError(method, url.href, status, text);
@@ -92,6 +105,19 @@ export async function send(request: HttpRequest, jar: CookieJar): Promise<unknow
     if (next.origin !== url.origin) headers = withoutHeaders(headers, 'authorization', 'proxy-authorization', 'cookie');
     url = next;
   }
+}
+
+/** A page that loads may be the result of the write, or a login form. @throws Error if the page is not a listed one */
+function checkRedirect({ method, url, successes }: HttpRequest, path: string): void {
+  if (successes === undefined) return UNCLEAR_REDIRECTS.publish(path);
+  const matches = (listed: string): boolean =>
+    listed === '/' ? path === '/' : asFolder(path).startsWith(asFolder(listed));
+  if (!successes.some(matches))
+    throw new Error(`${method} ${new URL(url).pathname} was redirected to ${path}, which is not in "successes"`);
+}
+
+function asFolder(path: string): string {
+  return path.replace(/\/?$/, '/');
 }
 
 function parseUrl(url: string): URL {

@@ -13,6 +13,7 @@ import type { Loader } from '../../../support/modules/resolve.ts';
 import { asyncModuleError } from './esm/source-module.ts';
 import { HOST, type ModuleInterface, TRANSLATE_CODE, translateModule } from './esm/translate.ts';
 import { IMPORT_FUNCTION, instrument, INSTRUMENT_CODE } from './instrument.ts';
+import { readRealFile } from './read-files.ts';
 
 /** Globals that each module gets as variables of its own process. */
 export const BOUND_GLOBALS = ['process', 'globalThis', 'global', 'Reflect'] as const;
@@ -69,7 +70,7 @@ export const translatorVersion: () => string = memoized(() => {
 });
 
 /** The text of a real file, as it was at its first use in this thread. */
-export const readSource: (file: string) => string = memoized((file: string) => readFileSync(file, 'utf8'));
+export const readSource: (file: string) => string = memoized((file: string) => readRealFile(file).toString());
 
 /** Whether a process has loaded this file, and it belongs to no installed package. */
 export function isUserFile(file: string): boolean {

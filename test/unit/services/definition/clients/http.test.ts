@@ -106,6 +106,13 @@ describe('redirects', () => {
     await expect(api.get('/', { refusals: { '4xx': 'a' } as never })).rejects.toThrow('invalid key "4xx"');
   });
 
+  test('a write fails if it is redirected to a page that is not among its successes', async () => {
+    const api = http.client({ baseUrl, successes: ['/orders'] });
+    expect(await api.post('/status/303?to=/orders/1')).toMatchObject({ url: '/orders/1' });
+    await expect(api.post('/status/303?to=/orders-login')).rejects.toThrow('redirected to /orders-login');
+    await expect(api.post('/status/307?to=/sign-in')).rejects.toThrow('redirected to /sign-in');
+  });
+
   test('cookies follow to another host of the test, but not to an outside service', async () => {
     const cookieAt = async (from: string, to: string) =>
       (await http.client({ baseUrl: from, cookies: { a: '1' } }).get<Seen>(`/status/307?to=${to}`)).headers['cookie'];

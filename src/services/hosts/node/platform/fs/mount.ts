@@ -5,6 +5,7 @@ import { HOME } from '../../../../definition/nodes/node-implementation.ts';
 import { Directory, File, Inode, type InodeId, SymbolicLink } from '../../../files/inode.ts';
 import type { Volume, VolumeBase } from '../../../files/volume.ts';
 import { currentProcess, type Hardware, type ProcessContext } from '../../process/context.ts';
+import { readRealFile } from '../../process/read-files.ts';
 import { findInode } from './lookup.ts';
 import { NodeDisk } from './node-disk.ts';
 
@@ -143,7 +144,7 @@ function realFiles(onHidden: () => void): VolumeBase {
       if (stats?.isDirectory() ?? FOLDERS.includes(path)) return new Directory(path, 0o755, INSTALLED_MICROS);
       if (HIDDEN.test(path)) onHidden();
       if (stats?.isFile() !== true) return undefined;
-      const contents = { size: stats.size, read: () => realFs.readFileSync(path) };
+      const contents = { size: stats.size, read: () => readRealFile(path) };
       return new File(path, stats.mode & 0o100 ? 0o755 : 0o644, INSTALLED_MICROS, contents);
     },
     list: (directory) => [
