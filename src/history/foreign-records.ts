@@ -2,9 +2,10 @@ import { groupBy } from '../support/group-by.ts';
 import { compareCanonically, isPlainObject } from './canonical.ts';
 import { type Instant, isNearStart, nanosBetween, TimeParser, type TimeUnit } from './clock.ts';
 import { errorName, errorNames } from './error-names.ts';
-import { EtcdTransactions, isEtcdOperation } from './etcd.ts';
+import { isEtcdOperation } from './etcd/requests.ts';
+import { EtcdTransactions } from './etcd/transactions.ts';
 import type { RecordSink } from './format.ts';
-import { HistoryError, show } from './history-error.ts';
+import { HistoryError, locate, show } from './history-error.ts';
 import { mayBeNote } from './notes.ts';
 import { PAYMENT_FIELDS } from './payment-names.ts';
 import { type ForeignNames, PaymentRenamer, renameFields, UnusedNames } from './rename-fields.ts';
@@ -118,8 +119,8 @@ export class ForeignRecords {
   push(given: unknown, line: number): void {
     if (!isPlainObject(given)) return this.#sink(given, line);
     this.#hasRecords = true;
-    const record = isEtcdOperation(given) ? this.#etcd.of(given, line) : this.#rename(given);
-    if (record === undefined) return;
+    if (isEtcdOperation(given)) return this.#etcd.push(given, line);
+    const record = this.#rename(given);
     if (isCompleteCall(record)) this.#splitCall(record, line);
     else if (this.#sorted) this.#events.push({ record, line, at: this.#times.parse(record['time'], 'time') });
     else this.#pass(this.#timed(record), line);
@@ -143,7 +144,12 @@ export class ForeignRecords {
    */
   finish(): void {
     if (this.#hasRecords) this.#unused.refuse(this.#payments.unused);
-    for (const { record, line } of this.#etcd.finish()) this.#splitCall(record, line);
+    for (const { record, line } of this.#etcd.finish())
+      try {
+        this.#splitCall(record, line);
+      } catch (error) {
+        throw locate(error, { line });
+      }
     const events = orderEvents(this.#events, this.#isClientIrrelevant);
     this.#first = events[0]?.at ?? this.#first;
     const isReordered = events.some(

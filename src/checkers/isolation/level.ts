@@ -226,6 +226,7 @@ const FORBIDDEN_BY: Readonly<Record<string, readonly IsolationLevel[]>> = {
   'thin-air': ['read-uncommitted'],
   'duplicate-elements': ['read-uncommitted'],
   'duplicate-rows': ['read-uncommitted'],
+  'invalid-reply': ['read-uncommitted'],
   'unexpected-row': ['read-uncommitted'],
   'internal-write-order': ['read-uncommitted'],
   'cyclic-versions': ['read-uncommitted'],

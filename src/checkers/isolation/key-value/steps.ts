@@ -107,6 +107,12 @@ const KINDS: Readonly<Record<string, StepKind>> = {
       ],
     ],
   },
+  invalid: {
+    form: '["invalid", key, text], meaning that the reply was wrong in itself',
+    requestLength: 3,
+    fits: ({ length, 2: text }) => length === 3 && typeof text === 'string',
+    perKey: ([, key, text]) => [['r', key, new InvalidRow('invalid-reply', () => sentence`${text as string}`)]],
+  },
   range: {
     form: RANGE_FORM,
     requestLength: 3,

@@ -26,7 +26,7 @@ export class ReadCondition {
 
 /** A row that the query should never have returned, whichever version of the key it saw. */
 export class InvalidRow extends ReadCondition {
-  readonly kind: 'duplicate-rows' | 'unexpected-row';
+  readonly kind: 'duplicate-rows' | 'unexpected-row' | 'invalid-reply';
 
   constructor(kind: InvalidRow['kind'], describe: (key: Sentence) => Sentence) {
     super(describe, () => false, 'item');

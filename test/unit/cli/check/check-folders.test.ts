@@ -158,7 +158,7 @@ describe('an etcd robustness report', () => {
       1,
       at,
       { Type: 'txn', Txn: { OperationsOnSuccess: [operation] } },
-      { Txn: { Results: [{}] }, Revision: at },
+      { Txn: { Results: [{}] }, Revision: 1 + at / 10 },
     );
   };
   const get = (at: number, value?: string): string => {
@@ -166,7 +166,12 @@ describe('an etcd robustness report', () => {
     return request(2, at, { Type: 'range', Range: { Start: 'k', Revision: 0 } }, { Range: { KVs: rows } });
   };
   const revoke = (at: number, lease: number): string =>
-    request(1, at, { Type: 'leaseRevoke', LeaseRevoke: { LeaseID: lease } }, { LeaseRevoke: {}, Revision: at });
+    request(
+      1,
+      at,
+      { Type: 'leaseRevoke', LeaseRevoke: { LeaseID: lease } },
+      { LeaseRevoke: {}, Revision: lease === 7 ? 3 : 2 },
+    );
   const report = (writer: readonly string[], reader: readonly string[]): string =>
     folderWith({
       'client-1/operations.json': writer.join('\n'),

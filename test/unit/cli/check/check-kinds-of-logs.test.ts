@@ -144,7 +144,7 @@ test.each<readonly [what: string, expected: number, code: number]>([
   expect(checked).toMatchObject({ code });
 });
 
-test('a failed comparison is inconclusive if the same value was written twice', async () => {
+test('a comparison may fail although the key has the same value again', async () => {
   const compared = putIf(3, 2, 'c', 3) as { Output: object };
   const failed = { ...compared, Output: { Txn: { Failure: true, Results: [] }, Revision: 3 } };
   const content = lines(putIf(1, 0, 'a', 2), putIf(2, 2, 'a', 3), failed);
