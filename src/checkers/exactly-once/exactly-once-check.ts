@@ -10,9 +10,9 @@ import { hasFinalMarks, HINT_ON_FINAL, isMarkedFinal } from '../core/operations/
 import { resultOf } from '../core/operations/values.ts';
 import { type Verdict, verdictOf, type Violated, withAssumptions } from '../core/verdict.ts';
 import { compareEffects, type EffectCounts } from './compare-effects.ts';
-import { type Attempt, type Effects, type Sighting, startOf } from './effects.ts';
+import { type Attempt, belongsIn, type Effects, type Sighting, startOf } from './effects.ts';
 import { access, type EffectSource, type ExactlyOnceOptions, type SightingSource } from './options.ts';
-import { hasRepeat, needingRepeat, REPEATED_REQUEST } from './repeats.ts';
+import { hasRepeat, NO_REPEAT, REPEATED_REQUEST } from './repeats.ts';
 
 /** A comparison takes time linear in the retained state, so wait until this fraction of entries is new. */
 export const NEWS_PER_COMPARISON: number = 1 / 8;
@@ -36,7 +36,7 @@ export class ExactlyOnceCheck implements IncrementalCheck {
   /**
    * `#reduced` holds the reads that `#reduceReads` has trimmed. `#reads` holds the other reads, in completion order.
    */
-  readonly #reduced: Sighting[] = [];
+  #reduced: Sighting[] = [];
   #reads: Sighting[] = [];
   /**
    * Maps each effect (its scope, id and content as canonical text) to the start index of the first completed read that
@@ -118,22 +118,47 @@ export class ExactlyOnceCheck implements IncrementalCheck {
     const findings = new Findings();
     const counts = this.#compare(false, findings);
     const absent = this.#describeAbsent();
-    const untested =
-      counts.expected > 0
-        ? undefined
-        : counts.acknowledged === 0
-          ? 'no request was acknowledged'
-          : 'no acknowledged request had to be visible yet. End the test by reading or draining everything';
-    const found = verdictOf(findings.all(), counts, absent ?? untested);
-    const verdict =
-      this.#options.requireRepeat === true ? needingRepeat(found, hasRepeat(this.#attempts, this.#repeated)) : found;
+    const verdict = verdictOf(findings.all(), counts, absent ?? this.#whyUntested(counts));
     const mayLag =
       findings.has('lost') && this.#options.deliveries === undefined && this.#complete === 'final' && !this.#hasMarks;
     const hint = absent ?? (mayLag ? HINT_ON_FINAL : undefined);
     if (verdict.verdict === 'violated' && hint !== undefined) return { ...verdict, hints: [hint] };
     if (verdict.verdict !== 'holds' || counts.unchecked === 0) return verdict;
     const unchecked = countOf(counts.unchecked, 'acknowledged request');
-    return withAssumptions(verdict, [`no loss among ${unchecked} that no later read or delivery could confirm`]);
+    return withAssumptions(verdict, [
+      `no loss among ${unchecked} that a delivery of unknown outcome may have consumed`,
+    ]);
+  }
+
+  /** Takes a request out of the reads so far, because what they listed has turned out to be no effect. */
+  forgetListings(id: unknown): void {
+    const identity = identityOf(id);
+    const without = (read: Sighting): Sighting => {
+      const isKept = (_: unknown, i: number): boolean => identityOf(read.ids[i]) !== identity;
+      const { ids, contents, scopes } = read;
+      return {
+        ...read,
+        ids: ids.filter(isKept),
+        ...(contents && { contents: contents.filter(isKept) }),
+        ...(scopes && { scopes: scopes.filter(isKept) }),
+      };
+    };
+    this.#reads = this.#reads.map(without);
+    this.#reduced = this.#reduced.map(without);
+  }
+
+  #whyUntested({ acknowledged, expected, unchecked }: EffectCounts): string | undefined {
+    const advice = 'End the test by reading or draining everything';
+    if (expected === 0 && acknowledged === 0) return 'no request was acknowledged';
+    if (expected === 0) return `no acknowledged request had to be visible yet. ${advice}`;
+    if (unchecked > (this.#inDoubt === 0 ? 0 : this.#inDoubt * this.#maxInDoubt))
+      return `no later read or delivery could confirm ${countOf(unchecked, 'acknowledged request')}. ${advice}`;
+    if (this.#options.requireRepeat !== true) return undefined;
+    const reads = [...this.#lastReads()];
+    const isFollowed = (attempt: Attempt): boolean =>
+      this.#options.deliveries !== undefined ||
+      reads.some(({ by, scope }) => startOf(by) > startOf(attempt.operation) && belongsIn(attempt, scope));
+    return hasRepeat(this.#attempts.filter(isFollowed), this.#repeated) ? undefined : NO_REPEAT;
   }
 
   #addAttempt(attempt: Attempt): void {

@@ -19,7 +19,7 @@ const ANOMALIES: Readonly<Record<EffectAnomaly, string>> = {
  * Guarantees that every acknowledged request takes effect exactly once, that a request with an unknown outcome takes
  * effect at most once, and that nothing else takes effect. See docs/reference/exactly-once.md.
  *
- * The verdict is vacuous if no effect was seen or no request was ever due. `check` throws a HistoryError if an accessor
+ * The verdict is vacuous if an acknowledged request was neither seen nor due. `check` throws a HistoryError if an accessor
  * finds nothing in a value.
  * @throws TypeError for options that would leave something unchecked
  *

@@ -70,7 +70,7 @@ export interface ExactlyOnceOptions {
   /** Counts duplicates instead of reporting them as anomalies. Default: false. */
   readonly atLeastOnce?: boolean;
   /**
-   * Makes a search vacuous unless some request was repeated: by a second operation, or as an observation named
+   * Makes the verdict vacuous unless some request was repeated: by a second operation, or as an observation named
    * `repeated-request` says, whose value is the request. Default: false.
    */
   readonly requireRepeat?: boolean;

@@ -1,23 +1,12 @@
 // A service that ignores its idempotency keys looks correct until some request reaches it twice.
 import { identityOf } from '../../history/canonical.ts';
 import { groupBy } from '../../support/group-by.ts';
-import { type Verdict, withAssumptions } from '../core/verdict.ts';
 import { type Attempt, endOf, startOf } from './effects.ts';
 
 /** The `f` of an observation which says that a request was sent or received again. Its value is the request. */
 export const REPEATED_REQUEST = 'repeated-request';
 
-const NO_REPEAT = `no request was repeated, so none could take effect twice. Retry some requests under the same key. If that happens within one operation, record the observation ${REPEATED_REQUEST} with the request as its value`;
-
-/**
- * Makes a search vacuous unless one of its runs had a repeat. A single history without one still shows that no request
- * was lost or altered, so it keeps its verdict, and says what it did not test.
- */
-export function needingRepeat(verdict: Verdict, isRepeated: boolean): Verdict {
-  if (verdict.verdict !== 'holds') return verdict;
-  const searched = { ...verdict, reads: { 'a repeated request': isRepeated || NO_REPEAT } };
-  return withAssumptions(searched, isRepeated ? [] : ['a retry would take no further effect; no request was repeated']);
-}
+export const NO_REPEAT: string = `no request was repeated before its effects were read, so none could be seen twice. Retry some requests under the same key. If that happens within one operation, record the observation ${REPEATED_REQUEST} with the request as its value`;
 
 /**
  * Whether some request had a chance to take effect twice. A refused repeat counts, since refusing is one way to handle

@@ -9,7 +9,7 @@ import type { Findings } from '../core/findings.ts';
 import { hasFinalMarks, isMarkedFinal } from '../core/operations/final-reads.ts';
 import { resultOf } from '../core/operations/values.ts';
 import { endOf, startOf } from '../exactly-once/effects.ts';
-import { isAsAsked, ORDER_FIELDS, type Status, statusIn, statusOfRow } from './payment-values.ts';
+import { isAsAsked, ORDER_FIELDS, type Status, statusOf } from './payment-values.ts';
 
 /** Selects what identifies a payment. */
 export type IdOf = (payment: Fields, entry: Operation) => unknown;
@@ -23,7 +23,7 @@ export interface Payment {
   /** The row, if that proof is a list. */
   provenAs?: Fields;
   /** The first successful attempt whose reply says that it is pending, so that it may still fail. */
-  acceptedBy?: Invocation;
+  acceptedBy?: Invocation | undefined;
   /** Whether a list shows that it failed after it was accepted. */
   hasFailed?: boolean;
   /** The first list that shows it as refunded. */
@@ -77,9 +77,9 @@ export class Ledger {
   }
 
   addSuccess(payment: Payment, attempt: Invocation): void {
-    const { value } = resultOf(attempt);
-    const reply = isFields(value) ? value : {};
-    if (statusIn(reply) === 'pending') payment.acceptedBy ??= attempt;
+    const result = resultOf(attempt);
+    const reply = isFields(result.value) ? result.value : {};
+    if (statusOf(reply, result) === 'pending') payment.acceptedBy ??= attempt;
     else payment.provenBy ??= attempt;
     this.#show(payment, reply, attempt);
   }
@@ -97,7 +97,7 @@ export class Ledger {
     const result = resultOf(list);
     const rows = (Array.isArray(result.value) ? (result.value as Fields[]) : []).map((given) => {
       const row: Fields = { account, ...given };
-      return { row, payment: this.#paymentOf(row, result), status: statusOfRow(row, result) };
+      return { row, payment: this.#paymentOf(row, result), status: statusOf(row, result) };
     });
     const paid: Fields[] = [];
     const listed = new Set<Payment>();

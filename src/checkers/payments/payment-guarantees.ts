@@ -14,10 +14,11 @@ import { checkedOnline, ifViolated, type IncrementalCheck, overriding } from '..
 import { type CallRules, validated } from '../core/operations/validated.ts';
 import { type Verdict, verdictOf, type Violated, withAssumptions, withHints } from '../core/verdict.ts';
 import { exactlyOnce } from '../exactly-once/exactly-once.ts';
-import { NEWS_PER_COMPARISON } from '../exactly-once/exactly-once-check.ts';
+import { type ExactlyOnceCheck, NEWS_PER_COMPARISON } from '../exactly-once/exactly-once-check.ts';
 import { idempotentReplies } from '../exactly-once/idempotent-replies.ts';
-import { REPEATED_REQUEST } from '../exactly-once/repeats.ts';
+import { namingChargesByKey } from './charge-names.ts';
 import { type IdOf, Ledger, askedIn } from './ledger.ts';
+import { type MutableCall, normalizing, requiringFields } from './normalizing.ts';
 import {
   ADVICE_ON_NAMES,
   isAsAsked,
@@ -26,7 +27,7 @@ import {
   normalizePayment,
   ORDER_FIELDS,
   REQUEST_SHAPES,
-  statusIn,
+  statusOf,
 } from './payment-values.ts';
 import { checkRefundsAndOrders } from './refunds-and-orders.ts';
 
@@ -40,9 +41,6 @@ export interface PaymentDesign {
    */
   readonly ignoreFields?: readonly string[];
 }
-
-/** A copy of a call for an inner check, which is filled in when the call completes. */
-type MutableCall = { -readonly [Name in keyof Invocation]: Invocation[Name] };
 
 const REQUEST_RULES: CallRules = {
   insteadOfKey: 'a payment specifies its account in the value',
@@ -96,11 +94,12 @@ export function paymentGuarantees(design: PaymentDesign, hasProvider: boolean): 
   const ignored = ignoreFields.flatMap((name) => (name === 'order' ? ORDER_FIELDS : name === 'status' ? [] : [name]));
   return [listed, replies, ...(hasProvider ? [ofCharges(provided)] : [])].map((guarantee) => {
     const { keeps, start } = guarantee.online!;
+    const normalize = (payment: unknown, entry: Operation): unknown => {
+      const normalized = normalizePayment(payment, ignored);
+      return guarantee === replies ? asSettled(normalized, entry, ignoreFields.includes('status')) : normalized;
+    };
     const checked = checkedOnline(keeps, () =>
-      normalizing(start(), (payment) => {
-        const normalized = normalizePayment(payment, ignored);
-        return guarantee === replies ? asSettled(normalized, ignoreFields.includes('status')) : normalized;
-      }),
+      requiringFields(namingChargesByKey(normalizing(start(), normalize)), ignoreFields),
     );
     const shapes = { ...REQUEST_SHAPES, ...(guarantee === listed && LIST_SHAPES) };
     return validated({ ...guarantee, ...checked, mentions: [] }, { ...REQUEST_RULES, shapes });
@@ -133,43 +132,15 @@ function listedOnce(f: keyof typeof LIST_OF, idOf: IdOf): Guarantee {
 }
 
 /** Lets the reply to a retry report that a pending payment has succeeded since. */
-function asSettled(reply: unknown, isStatusIgnored: boolean): unknown {
-  if (!isFields(reply) || !('status' in reply)) return reply;
-  const status = statusIn(reply);
+function asSettled(reply: unknown, entry: Operation, isStatusIgnored: boolean): unknown {
+  if (entry.type !== 'ok' || !Object.hasOwn(LIST_OF, entry.f) || !isFields(reply) || !('status' in reply)) return reply;
+  const status = statusOf(reply, entry);
   return isStatusIgnored || status === 'pending' || status === 'succeeded' ? { ...reply, status: 'succeeded' } : reply;
-}
-
-/**
- * Normalizes the calls for a check. A reply that reports a decline becomes a failure, and one that is marked as replayed
- * tells the check that the charge was repeated.
- */
-function normalizing(check: IncrementalCheck, normalize: (value: unknown) => unknown): IncrementalCheck {
-  const normalized = (entry: Operation): Operation => {
-    const value = normalize(entry.value);
-    return value === entry.value ? entry : { ...entry, value };
-  };
-  return overriding(check, {
-    invoke(call) {
-      const shown: MutableCall = { invoke: normalized(call.invoke), completion: undefined, outcome: 'info' };
-      const complete = check.invoke(shown);
-      return () => {
-        const { completion, outcome } = call;
-        const reply = outcome === 'ok' && isFields(completion?.value) ? completion.value : {};
-        const isDeclined = statusIn(reply) === 'failed';
-        shown.outcome = isDeclined ? 'fail' : outcome;
-        shown.completion =
-          completion && (isDeclined ? { ...completion, type: 'fail', error: DECLINED } : normalized(completion));
-        if (completion?.f === 'charge' && reply['replayed'] === true)
-          check.observe?.({ ...completion, process: 'service', f: REPEATED_REQUEST, value: shown.invoke.value });
-        complete?.();
-      };
-    },
-  });
 }
 
 /** Fills a ledger with the charges or the refunds, and checks that the rows which moved money appear exactly once. */
 function checkingLedger(f: keyof typeof LIST_OF, idOf: IdOf, ledger: Ledger): IncrementalCheck {
-  const check = listedOnce(f, idOf).online!.start();
+  const check = listedOnce(f, idOf).online!.start() as ExactlyOnceCheck;
   return overriding(check, {
     invoke(call) {
       if (call.invoke.f === f) {
@@ -177,6 +148,11 @@ function checkingLedger(f: keyof typeof LIST_OF, idOf: IdOf, ledger: Ledger): In
         const payment = ledger.addAttempt(call);
         return () => {
           if (call.outcome === 'ok') ledger.addSuccess(payment, call);
+          // A decline has ended a pending payment. The rows that stood for it had moved no money.
+          if (payment.acceptedBy?.outcome === 'info') {
+            payment.acceptedBy = undefined;
+            if (payment.provenBy === undefined) check.forgetListings(idOf(askedIn(call), call.invoke));
+          }
           complete?.();
         };
       }
@@ -245,13 +221,12 @@ class PaymentCheck implements IncrementalCheck {
       charges.verdict === 'vacuous'
         ? charges.reason
         : refunds.verdict === 'vacuous' && acknowledged > 0
-          ? `no refund was read back. End the test with a ${LIST_OF.refund} of each account`
+          ? `not every refund was read back. End the test with a ${LIST_OF.refund} of each account`
           : undefined;
     const hints = new Set(violations.flatMap((one) => one.hints ?? []));
     if (anomalies.length > 0 && this.#sharesKeys()) hints.add(HINT_ON_KEYS);
     const found = verdictOf(anomalies, exercised, untested);
-    const reads = found.verdict === 'holds' && charges.verdict === 'holds' ? charges.reads : undefined;
-    return withAssumptions(withHints({ ...found, ...(reads && { reads }) }, [...hints]), [
+    return withAssumptions(withHints(found, [...hints]), [
       ...[charges, refunds].flatMap((verdict) => (verdict.verdict === 'holds' ? (verdict.assumed ?? []) : [])),
       ...this.#charges.describeUnchecked('charge'),
       ...this.#refunds.describeUnchecked('refund'),

@@ -12,7 +12,7 @@ export const DECLINED = 'card declined';
 /** The names of the field that says what a charge pays for. */
 export const ORDER_FIELDS: readonly string[] = ['order', 'orderId', 'order_id'];
 
-const isName = (value: unknown): boolean => ['string', 'number', 'bigint'].includes(typeof value);
+export const isName = (value: unknown): boolean => ['string', 'number', 'bigint'].includes(typeof value);
 const isPayment = (value: unknown): value is Fields =>
   isFields(value) && isName(value['idempotencyKey']) && isName(value['account']) && isAmount(value['amount']);
 
@@ -54,28 +54,48 @@ export type Status = (typeof STATUSES)[number];
 const WORDS: Readonly<Record<Status, string>> = {
   succeeded: 'succeeded success successful ok paid charged captured completed settled approved',
   refunded: 'refunded partially_refunded',
-  pending: 'pending processing',
-  failed: 'failed declined rejected refused denied canceled cancelled voided',
+  pending: 'pending processing requires_confirmation',
+  failed: 'failed declined rejected refused denied canceled cancelled voided requires_payment_method',
 };
 
 const STATUS_OF_WORD: ReadonlyMap<string, Status> = new Map(
   STATUSES.flatMap((status) => WORDS[status].split(' ').map((word) => [word, status] as const)),
 );
 
-/** Undefined for an unknown word. */
-export function statusIn({ status }: Fields): Status | undefined {
-  const word = status ?? 'succeeded';
-  return typeof word === 'string' ? STATUS_OF_WORD.get(word.toLowerCase()) : undefined;
+/** No money has moved, but the customer may yet complete the payment. Until then, it need not be listed. */
+const INCOMPLETE: readonly string[] = ['requires_payment_method', 'requires_confirmation'];
+
+const HTTP_SUCCESS = /^2\d\d$/;
+
+function wordIn({ status }: Fields): string {
+  return isName(status) ? String(status).toLowerCase() : '';
 }
 
-/** @throws HistoryError for an unknown status, which could mean that money moved or that it did not */
-export function statusOfRow(row: Fields, list: Operation): Status {
-  const status = statusIn(row);
+/**
+ * The status of a reply or a row.
+ *
+ * @throws HistoryError for an unknown status, which could mean that money moved or that it did not
+ */
+export function statusOf(payment: Fields, entry: Operation): Status {
+  const word = wordIn(payment);
+  const given = payment['status'] ?? null;
+  const status = given === null || HTTP_SUCCESS.test(word) ? 'succeeded' : STATUS_OF_WORD.get(word);
   if (status !== undefined) return status;
   throw new HistoryError(
-    `unknown status ${show(row['status'])} in ${list.f}. Say what it means with --rename WORD=succeeded (or refunded, pending, failed), or translate it in the client`,
-    { operation: list.index, field: 'value' },
+    `unknown status ${show(given)} in ${entry.f}. Say what it means with --rename ${typeof given === 'object' ? 'WORD' : String(given)}=succeeded (or refunded, pending, failed), or translate it in the client`,
+    { operation: entry.index, field: 'value' },
   );
+}
+
+/** The outcome that a reply means, although its call was recorded as `ok`. */
+export function outcomeOfReply(reply: Fields, entry: Operation): 'ok' | 'fail' | 'info' {
+  if (INCOMPLETE.includes(wordIn(reply))) return 'info';
+  return statusOf(reply, entry) === 'failed' ? 'fail' : 'ok';
+}
+
+/** The request, the reply or the rows in an entry. */
+export function paymentsIn({ value }: Operation): readonly Fields[] {
+  return [value].flat().filter(isFields);
 }
 
 /**
@@ -100,6 +120,13 @@ function without(value: unknown, path: string): unknown {
   const dot = path.indexOf('.');
   const name = path.slice(0, dot);
   return dot > 0 && name in value ? { ...value, [name]: without(value[name], path.slice(dot + 1)) } : value;
+}
+
+/** @param path as in {@link without} */
+export function hasField(value: unknown, path: string): boolean {
+  if (!isFields(value)) return Array.isArray(value) && value.some((item) => hasField(item, path));
+  const dot = path.indexOf('.');
+  return Object.hasOwn(value, path) || (dot > 0 && hasField(value[path.slice(0, dot)], path.slice(dot + 1)));
 }
 
 /** Whether `found` is what was `asked` for, in the fields that both have. A field that was left null is up to the server. */

@@ -2,7 +2,6 @@
 import { canonicalText, sameValue } from '../../history/canonical.ts';
 import { isErrorAmong } from '../../history/error-names.ts';
 import type { Invocation } from '../../history/history.ts';
-import { HistoryError, show } from '../../history/history-error.ts';
 import { cite, sentence } from '../../history/text/sentence.ts';
 import type { Fields } from '../../history/text/values.ts';
 import { groupBy } from '../../support/group-by.ts';
@@ -28,7 +27,6 @@ type RefundsOf = ReadonlyMap<Payment | undefined, readonly (readonly Invocation[
  * Reports refunds that no charge covers, and orders that were charged twice.
  *
  * @param isPrefix whether the history is still being recorded, so that a charge may yet get an id or be listed
- * @throws HistoryError if a refund names two charges
  */
 export function checkRefundsAndOrders(charges: Ledger, refunds: Ledger, isPrefix: boolean, findings: Findings): void {
   const chargeOf = refunds.payments.size === 0 ? () => undefined : chargeFinder(charges);
@@ -63,27 +61,12 @@ export function checkRefundsAndOrders(charges: Ledger, refunds: Ledger, isPrefix
   checkOrders(provenIn(ordered, purchaseOf, proven), mayPrecede, findings);
 }
 
-/** Returns a function that finds the charge that a refund names, by its key or its id, in the refund's account. */
+/** Returns a function that finds the charge whose key a refund names, in the refund's account. */
 function chargeFinder({ payments }: Ledger): (refund: Invocation) => Payment | undefined {
-  const names = [...payments.values()].flatMap((charge) =>
-    charge.attempts.flatMap((attempt) =>
-      [charge.key, charge.shown.get('id')?.value].map((name) => ({
-        charge,
-        text: canonicalText([askedIn(attempt)['account'], name]),
-        isKey: name === charge.key,
-      })),
-    ),
-  );
-  const byName = groupBy(names, ({ text }) => text);
-  return (refund) => {
-    const { account, charge } = askedIn(refund);
-    const [first, ...others] = byName.get(canonicalText([account, charge])) ?? [];
-    if (others.every((other) => other.charge === first?.charge || other.isKey === first?.isKey)) return first?.charge;
-    throw new HistoryError(`${show(charge)} is the key of one charge and the id of another; give the keys a prefix`, {
-      operation: refund.invoke.index,
-      field: 'value',
-    });
-  };
+  const byKey = new Map<string, Payment>();
+  for (const charge of payments.values())
+    for (const attempt of charge.attempts) byKey.set(canonicalText([askedIn(attempt)['account'], charge.key]), charge);
+  return (refund) => byKey.get(canonicalText([askedIn(refund)['account'], askedIn(refund)['charge']]));
 }
 
 /**
