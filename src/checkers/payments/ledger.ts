@@ -239,7 +239,7 @@ export class Ledger {
 export function possibleCausesOf({ attempts, provenBy, provenAs }: Payment): readonly Invocation[] {
   const possible = attempts.filter(({ outcome }) => outcome !== 'fail');
   if (provenBy === undefined) return possible;
-  const begun = possible.filter((attempt) => startOf(attempt) < endOf(provenBy));
+  const begun = possible.filter((attempt) => startOf(attempt) <= endOf(provenBy));
   if (provenAs === undefined) return begun.filter((attempt) => sameValue(askedIn(attempt), askedIn(provenBy)));
   return begun.filter((attempt) => isAsAsked(askedIn(attempt), provenAs));
 }

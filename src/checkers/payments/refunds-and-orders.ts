@@ -84,7 +84,7 @@ function provenIn(
     .flatMap((payment) => {
       const { provenBy } = payment;
       const at = Math.min(provenBy ? endOf(provenBy) : Infinity, refundsOf?.get(payment)?.[0]?.at ?? Infinity);
-      const causes = at === Infinity ? [] : possibleCausesOf(payment).filter((cause) => startOf(cause) < at);
+      const causes = at === Infinity ? [] : possibleCausesOf(payment).filter((cause) => startOf(cause) <= at);
       const [attempt] = causes;
       const terms = new Set(causes.map((cause) => canonicalText(termsOf(cause, payment))));
       return attempt === undefined || terms.size > 1 ? [] : [{ payment, attempt, at }];
@@ -118,7 +118,7 @@ function checkRefunds(
   for (const [i, { attempt, at }] of refunds.entries()) {
     const { account, currency, charge: name } = askedIn(attempt);
     const refunded = sentence`${attempt} refunded ${cite.value(name)}`;
-    causes = causes.filter((cause) => startOf(cause) < at && isAsAsked({ account, currency }, askedIn(cause)));
+    causes = causes.filter((cause) => startOf(cause) <= at && isAsAsked({ account, currency }, askedIn(cause)));
     const list = charge && charges?.finalListWithout(charge, account, at);
     const [cause] = causes;
     if (cause === undefined || list !== undefined)

@@ -9,16 +9,17 @@ const charge = (account = 'a', amount = 5): string =>
 const list = (account: string, ...charges: string[]): string =>
   `9 list-charges {'account':'${account}'} [${charges.join()}]`;
 const PAID = `0 charge ${charge()}`;
+const RETRIED = `${PAID}; ${PAID}`;
 const OMITS_FIRST = `${PAID}; ${list('a')} final; ${list('a', charge())} final`;
 const TWO_ACCOUNTS = `0 charge ${charge('a')} info; 1 charge ${charge('b')} info`;
 
 // prettier-ignore
 test.each([
   ['a marked read lacks a charge that a later one has', OMITS_FIRST, 'lost'],
-  ['an unmarked read lags behind a marked one', `${PAID}; ${list('a', charge())} final; ${list('a')}`, 'holds'],
-  ['without marks, only the last read is final', `${PAID}; ${list('a')}; ${list('a', charge())}`, 'holds'],
+  ['an unmarked read lags behind a marked one', `${RETRIED}; ${list('a', charge())} final; ${list('a')}`, 'holds'],
+  ['without marks, only the last read is final', `${RETRIED}; ${list('a')}; ${list('a', charge())}`, 'holds'],
   ['a listed charge names another account', `${PAID}; ${list('a', charge('b'))}`, 'misplaced'],
-  ['a listed charge may have further fields', `${PAID}; ${list('a', "{'idempotencyKey':'k','amount':5,'id':1}")}`, 'holds'],
+  ['a listed charge may have further fields', `${RETRIED}; ${list('a', "{'idempotencyKey':'k','amount':5,'id':1}")}`, 'holds'],
   ['a declined charge is listed', `${PAID} info; 1 charge ${charge()} fail card declined; ${list('a', charge())}`, 'failed'],
   ['either attempt of unknown outcome may win', `${TWO_ACCOUNTS}; ${list('b', charge('b'))}; ${list('a')}; ${list('b', charge('b'))}`, 'holds'],
   ['but not both', `${TWO_ACCOUNTS}; ${list('b', charge('b'))}; ${list('a', charge('a'))}`, 'duplicate'],

@@ -57,13 +57,13 @@ describe('reads', () => {
     expect(summaryOf(exactlyOnce(CHARGES).check(early.history()))).toBe('vacuous');
   });
 
-  test('requests after the last read are reported as unchecked', () => {
+  test('a request after the last read was not tested', () => {
     const recording = retried()
       .perform(2, 'listCharges', null, [charge('a')])
       .perform(1, 'charge', charge('b'));
     expect(exactlyOnce(CHARGES).check(recording.history())).toMatchObject({
-      verdict: 'holds',
-      assumed: [expect.stringContaining('1 acknowledged request')],
+      verdict: 'vacuous',
+      reason: expect.stringContaining('could confirm 1 acknowledged request'),
     });
   });
 
@@ -117,7 +117,8 @@ describe('deliveries', () => {
 
   test('an item is due once the queue is drained or a later item arrives', () => {
     const deliveries: ExactlyOnceOptions['deliveries'] = { f: 'dequeue', due: ({ value }) => value === null };
-    expect(summary(queue(2), { deliveries })).toBe('holds');
+    expect(summary(queue(2), { deliveries })).toBe('vacuous');
+    expect(summary(queue(2, 1), { deliveries })).toBe('holds');
     expect(summary(queue(2, null), { deliveries })).toBe('violated lost');
     expect(summary(queue(2), { deliveries, order: 'per-sender' })).toBe('violated lost');
   });

@@ -91,14 +91,62 @@ testVerdicts('a charge whose reply is pending', [
   ['fails, and is refunded', [accepted(), refund(), list(OTHER, FAILED), refunds({})], 'refund-without-charge'],
 ]);
 
+const declinedAs = (fields: object = {}): string => charge({}, row({ ...fields, ...FAILED }));
+
 // prettier-ignore
-testVerdicts('ignored fields', [
-  ['a nested one may differ', [charge({}, row({ meta: { trace: 1 } })), charge({}, row({ meta: { trace: 2 } })), list(OTHER, {})], 'holds'],
-  ['its neighbour may not', [charge({}, row({ meta: { fee: 1 } })), charge({}, row({ meta: { fee: 2 } })), list(OTHER, {})], 'differing-replies'],
-  ['the order has other names', [charge({ orderId: 7 }), charge({ orderId: 7, idempotencyKey: 'k2' }), list(OTHER, {}, { idempotencyKey: 'k2' })], 'holds'],
-  ['the status may differ between replies', [charge({}, row({ status: 201 })), charge({}, row({ status: 200 })), list(OTHER, {})], 'holds'],
-  ['the status of a row keeps its meaning', [charge(), list(OTHER, FAILED)], 'lost wrong-status'],
-], { ignoreFields: ['meta.trace', 'order', 'status'] });
+testVerdicts('a pending charge that a retry reports as failed', [
+  ['is listed as failed', [accepted(), declinedAs(), list(OTHER, FAILED)], 'holds'],
+  ['is left out of the list', [accepted(), accepted(), charge({}, DECLINE), list(OTHER)], 'holds'],
+  ['was listed as pending', [accepted(), list(OTHER, PENDING), declinedAs(), list(OTHER)], 'holds'],
+  ['was listed as failed', [accepted(), list(OTHER, FAILED), declinedAs(), list(OTHER, FAILED)], 'holds'],
+  ['gets both replies at once', [`${declinedAs().replace('0', '1')} & ${accepted()}`, list(OTHER, FAILED)], 'holds'],
+  ['is listed as paid', [accepted(), declinedAs(), list(OTHER, {})], 'failed'],
+  ['was listed as paid', [accepted(), list(OTHER, {}), declinedAs(), list(OTHER, FAILED)], 'failed lost'],
+  ['had succeeded', [accepted(), charge(), declinedAs(), list(OTHER, FAILED)], 'lost refused-and-accepted'],
+  ['is another charge', [charge({}, row({ id: 1, ...PENDING })), declinedAs({ id: 2 }), list(OTHER, FAILED)], 'failed refused-and-accepted'],
+  ['is pending again', [declinedAs(), accepted(), list(OTHER, FAILED)], 'failed refused-and-accepted'],
+]);
+
+const replying = (status: unknown): string => charge({}, row({ status }));
+
+// prettier-ignore
+testVerdicts('the status of a reply', [
+  ['an HTTP success is a payment', [replying(201), list(OTHER)], 'lost'],
+  ['an intent without a card need not be listed', [replying('requires_payment_method'), list(OTHER)], 'holds'],
+  ['or is listed as such', [replying('requires_payment_method'), list(OTHER, { status: 'requires_payment_method' })], 'holds'],
+  ['an unconfirmed intent need not be listed', [replying('requires_confirmation'), list(OTHER)], 'holds'],
+  ['it may be paid later', [replying('requires_confirmation'), list(OTHER, {})], 'holds'],
+  ['but only once', [replying('requires_confirmation'), list(OTHER, {}, {})], 'duplicate'],
+]);
+
+// prettier-ignore
+testVerdicts('an ignored nested field', [
+  ['may differ', [charge({}, row({ meta: { trace: 1 } })), charge({}, row({ meta: { trace: 2 } })), list(OTHER, {})], 'holds'],
+  ['its neighbour may not', [charge({}, row({ meta: { trace: 1, fee: 1 } })), charge({}, row({ meta: { fee: 2 } })), list(OTHER, {})], 'differing-replies'],
+], { ignoreFields: ['meta.trace'] });
+
+// prettier-ignore
+testVerdicts('an ignored order', [
+  ['has other names', [charge({ orderId: 7 }), charge({ orderId: 7, idempotencyKey: 'k2' }), list(OTHER, {}, { idempotencyKey: 'k2' })], 'holds'],
+], { ignoreFields: ['order'] });
+
+// prettier-ignore
+testVerdicts('an ignored status', [
+  ['may differ between replies', [replying('paid'), replying('refunded'), list(OTHER, {})], 'holds'],
+  ['keeps its meaning in a row', [charge(), list(OTHER, FAILED)], 'lost wrong-status'],
+], { ignoreFields: ['status'] });
+
+test('an ignored field that no payment has is refused in a log, and leaves a search untested', () => {
+  const { check } = payments({ ignoreFields: ['meta.trace', 'meta.trcae'] }).guarantees[0]!;
+  const log = script([RETRIED, list({ ...OTHER, meta: { trace: 1 } })].join('; '));
+  expect(() => check(log)).toThrow('no payment has the field "meta.trcae"');
+  const topology = { process: 'nemesis', type: 'info', f: 'topology', value: null };
+  const run = historyFrom([topology, ...log.operations.map(({ index: _, time: __, ...entry }) => entry)]);
+  expect(check(run)).toHaveProperty('reads', {
+    'field meta.trace': true,
+    'field meta.trcae': expect.stringContaining('no payment has'),
+  });
+});
 
 test('the verdict names the fields that it could not compare', () => {
   const text = [RETRIED, charge({ currency: 'jpy' }), list(OTHER, { id: 1, ccy: 'usd' })].join('; ');
@@ -176,6 +224,21 @@ testVerdicts('refunds', [
   ['the charge was in another currency', [charge({ currency: 'jpy' }), refund({ currency: 'usd' }), refunds({})], 'refund-without-charge'],
 ]);
 
+const WITH_ID = charge({}, row({ id: 'ch' }));
+const BY_ID = { charge: 'ch' };
+
+// prettier-ignore
+testVerdicts('a refund names its charge', [
+  ['by key, and its row by id', [WITH_ID, refund(), list(OTHER, {}), refunds(BY_ID)], 'holds'],
+  ['by id, and its row by key', [WITH_ID, refund(BY_ID), list(OTHER, {}), refunds({})], 'holds'],
+  ['by key, and its reply by id', [WITH_ID, refund({}, row({ ...REFUND, ...BY_ID })), list(OTHER, {}), refunds({})], 'holds'],
+  ['by key, and its retry by id', [WITH_ID, refund(), refund(BY_ID), list(OTHER, {}), refunds({})], 'holds'],
+  ['by an id that only a later list shows', [timedOut(), refund(), refunds(BY_ID), list(OTHER, { id: 'ch' })], 'holds'],
+  ['and its row has the id of another', [WITH_ID, refund(), refunds({ charge: 'ch2' }), list({ ...OTHER, id: 'ch2' }, {})], 'altered'],
+  ['and its row has the id of none', [WITH_ID, refund(), list(OTHER, {}), refunds({ charge: 'ch2' })], 'altered'],
+  ['and its reply names another', [WITH_ID, refund({}, row({ ...REFUND, charge: 'other' })), list(OTHER, {}), refunds({})], 'answer-unlike-request'],
+]);
+
 /** The verdict of a search whose only run has this history. */
 function searchOf(history: History): string {
   const { guarantees } = payments();
@@ -191,6 +254,8 @@ test.each([
     [charge(OTHER, DECLINE), charge(OTHER, DECLINE), charge(), list({})],
     'vacuous',
   ],
+  ['the repeat follows the last list', [charge(), list({}), charge()], 'vacuous'],
+  ['one account is never listed', [charge(), charge(), charge({ ...OTHER, ...B }), list({})], 'vacuous'],
   ['a timeout is retried', [timedOut(), charge(), list({})], 'holds'],
   ['the repeat is refused', [charge(), charge({}, 'fail already charged'), list({})], 'holds'],
   ['the only reply is a replay', [charge({}, row({ replayed: true })), list({})], 'holds'],
@@ -199,10 +264,10 @@ test.each([
   expect(searchOf(script(operations.join('; ')))).toBe(expected);
 });
 
-test('a single history without a repeat holds, and says what it did not test', () => {
+test('a single history without a repeat is vacuous', () => {
   expect(payments().guarantees[0]!.check(script(`${charge()}; ${list({})}`))).toMatchObject({
-    verdict: 'holds',
-    assumed: [expect.stringContaining('no request was repeated')],
+    verdict: 'vacuous',
+    reason: expect.stringContaining('no request was repeated'),
   });
 });
 
@@ -224,6 +289,10 @@ test('online, an excessive refund is reported at once', () => {
 
 test.each([
   [list({ status: 'disputed' }), 'unknown status "disputed"'],
+  [replying('requires_action'), '--rename requires_action=succeeded'],
+  [replying(402), 'unknown status 402 in charge'],
+  [refund({}, row({ status: false })), 'unknown status false in refund'],
+  [[charge(), refund(), refunds(BY_ID)].join('; '), '"ch" may be the id of the charge "k"'],
   [refund({ amount: -1 }), 'refund takes'],
   [
     [charge({}, row({ id: 'k2' })), charge({ idempotencyKey: 'k2' }), refund({ charge: 'k2' })].join('; '),
