@@ -142,7 +142,7 @@ export const STRIPE: readonly Bug[] = [
     bug: 'retries stay on the local API server',
     preset: 'dead-node',
     file: 'stripe/clients/client.ts',
-    right: 'this.host.call(this.#serverAt(attempt), message',
-    wrong: 'this.host.call(this.#serverAt(0), message',
+    right: 'this.#serversAt(attempt).map(',
+    wrong: 'this.#serversAt(0).map(',
   },
 ];

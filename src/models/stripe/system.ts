@@ -34,9 +34,7 @@ const DEFAULT_SETTINGS: Settings = { shortTimeoutMicros: SDK_TIMEOUT_MICROS };
 
 /** A commit needs a primary and a standby. */
 const DATABASE = { ...prefixRole('db-'), ...PRIMARY_BACKUP_SIZE };
-/** The SDK has time to try three servers, so it might never reach a fourth that is the only one left. */
-const API = { ...prefixRole('api-'), max: 3 };
-const ROLES = [DATABASE, API, ...[BROKER, WEBHOOKS, CARD_NETWORK, MERCHANT].map(singleRole)];
+const ROLES = [DATABASE, prefixRole('api-'), ...[BROKER, WEBHOOKS, CARD_NETWORK, MERCHANT].map(singleRole)];
 
 /** Stripe's charges: idempotency keys over a replicated ledger, and a card network that moves the money. */
 export const STRIPE: DefinedSystem<Config> = defineSystem({

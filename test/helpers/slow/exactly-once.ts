@@ -73,8 +73,8 @@ export function refundsTooMuch(history: History): boolean {
     const before = entries.slice(0, i + 1).map(({ value }) => value);
     const sum = (amounts: readonly number[]): number => amounts.reduce((total, amount) => total + amount, 0);
     const refunds = before.filter((entry) => entry.type === 'refund' && entry.order === order);
-    const captures = before.filter((entry) => entry.type === 'capture' && entry.reference === order);
-    return sum(refunds.map(({ amount }) => amount)) > sum(captures.map(({ amount }) => amount));
+    const capture = before.find((entry) => entry.type === 'capture' && entry.reference === order);
+    return sum(refunds.map(({ amount }) => amount)) > (capture?.amount ?? 0);
   });
 }
 

@@ -1,48 +1,38 @@
-import {
-  cite,
-  Findings,
-  type Guarantee,
-  type History,
-  sentence,
-  type Verdict,
-  verdictOf,
-} from 'capcheck/unstable/checkers';
-import { addUp, type OrderTotals, readMovements, readPaymentKeys, withEntries } from './payments.ts';
+import { type Guarantee, type History, type Verdict, verdictOf } from 'capcheck/unstable/checkers';
+import { payments } from 'capcheck/unstable/simulation';
+import { readMovements, readPaymentKeys } from './payments.ts';
 
 export const NO_OVER_REFUND: Guarantee = {
   name: 'no-over-refund',
   promise: 'The refunds of a charge never add up to more than was captured.',
   evidence: 'white-box',
-  anomalies: {
-    'over-refund': 'A customer was refunded more than they had paid.',
-  },
+  anomalies: { 'over-refund': 'A customer was refunded more than they had paid.' },
   check: checkNoOverRefund,
 };
 
-/**
- * Replays the card network's entries in order, and checks at every step that a charge's refunds do not exceed its
- * captures. O(entries + attempts).
- */
+const PAYMENTS = payments().guarantees[0]!.online!;
+
+/** Checks the card network's entries as a log of payments. Each entry completes the first request for it. */
 export function checkNoOverRefund(history: History): Verdict {
-  const keys = history.view(readPaymentKeys);
-  const latest = new Map<string, OrderTotals>();
-  const findings = new Findings();
-  let refunds = 0;
-  for (const [{ type, order }, totals] of addUp(readMovements(history))) {
-    latest.set(order, totals);
-    if (type !== 'refund') continue;
-    refunds++;
-    const { capture, refund } = totals;
-    if (refund > capture)
-      findings.add('over-refund', () =>
-        withEntries(
-          sentence`The card network captured ${cite.count(capture, 'cent')} for ${order} and refunded ${cite.count(refund, 'cent')}`,
-          totals,
-          keys,
-        ),
-      );
+  const check = PAYMENTS.start();
+  const refunded = new Set<string>();
+  for (const { type, reference, order, merchant: account, amount, report } of readMovements(history)) {
+    // Money that is captured later does not cover a refund.
+    if (type === 'capture' && refunded.has(order)) continue;
+    if (type === 'refund') refunded.add(order);
+    const f = type === 'refund' ? 'refund' : 'charge';
+    // A refund that was paid twice counts twice.
+    const names =
+      f === 'refund' ? { idempotencyKey: `${reference}#${report.index}`, charge: order } : { idempotencyKey: order };
+    const request = history.view(readPaymentKeys).get(reference)?.[0]?.invoke ?? report;
+    const invoke = { ...request, f, value: { ...names, account, amount } };
+    check.invoke({ invoke, completion: { ...report, f, value: null }, outcome: 'ok' })?.();
   }
-  const partly = [...latest.values()].filter(({ capture, refund }) => refund > 0 && refund < capture).length;
-  const exercised = { charges: latest.size, refunds, partlyRefunded: partly };
-  return verdictOf(findings.all(), exercised, refunds === 0 ? 'nothing was refunded' : undefined);
+  const verdict = check.end();
+  const anomalies = (verdict.verdict === 'violated' ? verdict.anomalies : []).map((one) => ({
+    ...one,
+    kind: 'over-refund',
+  }));
+  const { requests: charges = 0, refunds = 0 } = verdict.exercised;
+  return verdictOf(anomalies, { charges, refunds }, refunds === 0 ? 'nothing was refunded' : undefined);
 }

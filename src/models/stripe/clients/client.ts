@@ -13,6 +13,7 @@ import {
   SDK_FIRST_BACK_OFF_MICROS,
   SDK_MAX_BACK_OFF_MICROS,
   SDK_TIMEOUT_MICROS,
+  SDK_TRIES,
   SDK_TRY_MICROS,
 } from '../servers/config.ts';
 import type { ApiReply, ApiRequest, Cancel, PaymentAnswer, PaymentOrder, StripeMessage } from '../servers/messages.ts';
@@ -94,12 +95,21 @@ export class Sdk extends Component<{ host: Host<StripeMessage>; servers: readonl
     let why = '';
     let isCertain = true;
     for (let attempt = 0; this.host.now() < deadline; attempt++) {
-      const reply = yield* this.host.call(this.#serverAt(attempt), message, Math.min(timeoutMicros, SDK_TRY_MICROS));
+      const asked = this.#serversAt(attempt).map((server) => [server, this.host.ask(server, message)] as const);
+      const answers = yield* this.host.collect(
+        asked,
+        1,
+        Math.min(timeoutMicros, SDK_TRY_MICROS),
+        isFinal,
+        message.kind,
+      );
+      const reply = (answers.accepted[0] ?? answers.rejected[0])?.reply;
       if (isFinal(reply)) return reply;
       this.host.sometimes('stripe: client retries', true);
       why = reply?.status ?? 'timeout';
       // The network may deliver a copy of a rejected request later, and that copy may be admitted.
-      if (reply?.status !== 'conflict' || reply.isOwn) isCertain = false;
+      const conflicts = answers.rejected.filter((one) => one.reply.status === 'conflict' && !one.reply.isOwn);
+      if (conflicts.length < asked.length) isCertain = false;
       const wait = reply?.status === 'limited' ? reply.retryMicros : 0;
       const back = backOffMicros(this.host, attempt, SDK_FIRST_BACK_OFF_MICROS, SDK_MAX_BACK_OFF_MICROS);
       yield* this.host.sleep(wait + back);
@@ -132,8 +142,7 @@ export class Sdk extends Component<{ host: Host<StripeMessage>; servers: readonl
     const timeout = [...HEDGE_MICROS, timeoutMicros];
     const isGood = (reply: ApiReply): boolean => reply.status === 'done' || reply.status === 'declined';
     for (const [i, micros] of timeout.entries()) {
-      const server = this.#serverAt(i);
-      pending.push([server, this.host.ask(server, messageOf(i))]);
+      for (const server of this.#serversAt(i)) pending.push([server, this.host.ask(server, messageOf(i))]);
       const answers = yield* this.host.collect(pending, 1, micros, isGood, name);
       const first = answers.accepted[0];
       this.host.sometimes('stripe: read hedged', i > 0);
@@ -145,8 +154,10 @@ export class Sdk extends Component<{ host: Host<StripeMessage>; servers: readonl
     return undefined;
   }
 
-  #serverAt(attempt: number): string {
-    return this.servers[attempt % this.servers.length] ?? this.host.name;
+  /** The last try of a round goes to all remaining servers, so that a request reaches any server that is left. */
+  #serversAt(attempt: number): readonly string[] {
+    const turn = attempt % Math.min(SDK_TRIES, this.servers.length);
+    return this.servers.slice(turn, turn === SDK_TRIES - 1 ? undefined : turn + 1);
   }
 }
 

@@ -54,6 +54,8 @@ export const RETENTION_MICROS: number = 24 * HOUR_MICROS;
 export const RETRY_WINDOW_MICROS: number = 23 * HOUR_MICROS;
 export const SDK_TRY_MICROS = 900_000;
 export const SDK_TIMEOUT_MICROS = 2_500_000;
+/** The number of tries that fit into a request if none is answered. */
+export const SDK_TRIES = 3;
 /** Timeouts of callers that give up early. */
 export const SHORT_TIMEOUTS_MICROS: readonly number[] = [250_000, 500_000];
 export const SDK_FIRST_BACK_OFF_MICROS = 60_000;

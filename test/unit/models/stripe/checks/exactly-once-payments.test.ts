@@ -26,7 +26,13 @@ test('two captures for one order', () => {
 
 test('a network entry that is reported twice is one capture', () => {
   const recording = capture(capture(new Recording().invoke(0, 'charge', order('a')), 0, 'a'), 0, 'a');
-  expect(summaryOf(EXACTLY_ONCE_CHARGE.check(recording.complete(0, 'ok', answer('a')).history()))).toBe('holds');
+  expect(
+    summaryOf(
+      EXACTLY_ONCE_CHARGE.check(
+        recording.complete(0, 'ok', answer('a')).perform(0, 'charge', order('a'), answer('a')).history(),
+      ),
+    ),
+  ).toBe('holds');
 });
 
 test('a success without a capture, or before it', () => {
@@ -88,9 +94,9 @@ test('an entry without a number is refused', () => {
 
 test('a refund is paid once, as requested', () => {
   const paid = refunded(new Recording().invoke(0, 'refund', refund('r')), 0, 'r');
-  const verdict = EXACTLY_ONCE_REFUND.check(paid.complete(0, 'ok').history());
+  const verdict = EXACTLY_ONCE_REFUND.check(paid.complete(0, 'ok').perform(0, 'refund', refund('r')).history());
   expect(summaryOf(verdict)).toBe('holds');
-  expect(verdict.exercised).toMatchObject({ requests: 1, retried: 0, effects: 1 });
+  expect(verdict.exercised).toMatchObject({ requests: 1, retried: 1, effects: 1 });
   expect(summaryOf(EXACTLY_ONCE_REFUND.check(refunded(paid, 1, 'r').history()))).toBe('violated duplicate');
   const none = new Recording().perform(0, 'refund', refund('r'));
   expect(summaryOf(EXACTLY_ONCE_REFUND.check(none.history()))).toBe('violated lost');
@@ -104,5 +110,7 @@ test('refunds are no captures, and captures no refunds', () => {
   const recording = capture(new Recording().invoke(0, 'charge', order('a')), 0, 'a').complete(0, 'ok', answer('a'));
   expect(summaryOf(EXACTLY_ONCE_REFUND.check(recording.history()))).toBe('vacuous');
   const both = refunded(recording.invoke(0, 'refund', refund('r')), 1, 'r').complete(0, 'ok');
-  expect(summaryOf(EXACTLY_ONCE_CHARGE.check(both.history()))).toBe('holds');
+  expect(summaryOf(EXACTLY_ONCE_CHARGE.check(both.perform(0, 'charge', order('a'), answer('a')).history()))).toBe(
+    'holds',
+  );
 });

@@ -8,21 +8,24 @@ test('refunds up to the whole charge', () => {
   const paid = refunded(refunded(capture(new Recording(), 0, 'a'), 1, 'r', 60), 2, 's', 40);
   const verdict = checkNoOverRefund(capture(paid, 3, 'b').history());
   expect(summaryOf(verdict)).toBe('holds');
-  expect(verdict.exercised).toEqual({ charges: 2, refunds: 2, partlyRefunded: 0 });
+  expect(verdict.exercised).toEqual({ charges: 2, refunds: 2 });
 });
 
 test('a cent more than was charged', () => {
   const asked = capture(new Recording(), 0, 'a').perform(0, 'refund', refund('r', 60));
   const verdict = checkNoOverRefund(refunded(refunded(asked, 1, 'r', 60), 2, 's', 41).history());
   expect(summaryOf(verdict)).toBe('violated over-refund');
-  expect(messageOf(verdict)).toMatch(
-    /captured 100 cents for a and refunded 101 cents: capture of 100 .* refund of 60 cents for r .* refund of 41 cents for s/,
-  );
+  expect(messageOf(verdict)).toMatch(/charged 100, but .* refunded 60 and .* refunded 41/);
 });
 
 test('an entry that is reported again, as after a crash, counts once', () => {
   const paid = refunded(refunded(capture(new Recording(), 0, 'a'), 1, 'r', 60), 1, 'r', 60);
   expect(summaryOf(checkNoOverRefund(paid.history()))).toBe('holds');
+});
+
+test('a refund that is paid twice counts twice', () => {
+  const paid = refunded(refunded(capture(new Recording(), 0, 'a'), 1, 'r', 60), 2, 'r', 60);
+  expect(summaryOf(checkNoOverRefund(paid.history()))).toBe('violated over-refund');
 });
 
 test('money is given back only after it was taken', () => {
