@@ -82,7 +82,7 @@ export function statusOf(payment: Fields, entry: Operation): Status {
   const status = given === null || HTTP_SUCCESS.test(word) ? 'succeeded' : STATUS_OF_WORD.get(word);
   if (status !== undefined) return status;
   throw new HistoryError(
-    `unknown status ${show(given)} in ${entry.f}. Say what it means with --rename ${typeof given === 'object' ? 'WORD' : String(given)}=succeeded (or refunded, pending, failed), or translate it in the client`,
+    `unknown status ${show(given)} in ${entry.f}. Say what it means with --rename ${typeof given === 'object' ? 'WORD' : String(given)}=STATUS (succeeded, refunded, pending or failed), or translate it in the client`,
     { operation: entry.index, field: 'value' },
   );
 }

@@ -140,7 +140,7 @@ test('an ignored field that no payment has is refused in a log, and leaves a sea
   const { check } = payments({ ignoreFields: ['meta.trace', 'meta.trcae'] }).guarantees[0]!;
   const log = script([RETRIED, list({ ...OTHER, meta: { trace: 1 } })].join('; '));
   expect(() => check(log)).toThrow('no payment has the field "meta.trcae"');
-  const topology = { process: 'nemesis', type: 'info', f: 'topology', value: null };
+  const topology = { process: 'nemesis', type: 'info', f: 'topology', value: null } as const;
   const run = historyFrom([topology, ...log.operations.map(({ index: _, time: __, ...entry }) => entry)]);
   expect(check(run)).toHaveProperty('reads', {
     'field meta.trace': true,
@@ -289,7 +289,7 @@ test('online, an excessive refund is reported at once', () => {
 
 test.each([
   [list({ status: 'disputed' }), 'unknown status "disputed"'],
-  [replying('requires_action'), '--rename requires_action=succeeded'],
+  [replying('requires_action'), '--rename requires_action=STATUS'],
   [replying(402), 'unknown status 402 in charge'],
   [refund({}, row({ status: false })), 'unknown status false in refund'],
   [[charge(), refund(), refunds(BY_ID)].join('; '), '"ch" may be the id of the charge "k"'],

@@ -19,7 +19,13 @@ describe('each guarantee of a workload', () => {
   const polls = ["1: assign ['p']", "1: poll final [['poll']] → [['poll',{'p':[[0,7],[1,8]]}]]"];
   const sends = [send, "send [['send','p',8]] → [['send','p',[1,8]]]"];
   testCases([
-    ['must be exercised', '--workload payments', calls(charge, list), VACUOUS, /not tested: .*idempotent-replies/],
+    [
+      'must be exercised',
+      '--workload payments',
+      calls(charge, list),
+      VACUOUS,
+      /exactly-once: vacuous[^]*idempotent-replies: vacuous/,
+    ],
     ['is exercised by a retry', '--workload payments', calls(charge, charge, list), HOLDS, 'exactly-once: holds'],
     [
       'can be left out by name, and is then listed',

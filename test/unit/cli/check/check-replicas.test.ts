@@ -465,7 +465,7 @@ describe('messages and payments', () => {
     [
       'a later read without a mark lags',
       '--workload payments --guarantee exactly-once',
-      calls(charge, list(1, ' final', listed), list(2, '', '[]')),
+      calls(charge, charge, list(1, ' final', listed), list(2, '', '[]')),
       HOLDS,
       'exactly-once: holds',
     ],

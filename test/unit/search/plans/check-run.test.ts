@@ -53,7 +53,11 @@ describe('a run that ends early', () => {
     ['set', set(), [[0, 'add', 1], [1, 'read', null, []], 'final', [1, 'read', null, [1]]]],
     ['counter', counter({ eventual: true }), [[0, 'add', 1], [1, 'read', null, 0], 'final', [1, 'read', null, 1]]],
     ['queue', queue(), [[0, 'enqueue', 1], [1, 'dequeue', null], 'final', [1, 'drain', null, [1]]]],
-    ['payments', payments(), [[0, 'charge', charge], 'final', [1, 'list-charges', { account: 'a' }, [charge]]]],
+    [
+      'payments',
+      payments(),
+      [[0, 'charge', charge], [0, 'charge', charge], 'final', [1, 'list-charges', { account: 'a' }, [charge]]],
+    ],
     ['stream', stream(), [[0, 'publish', 1], [1, 'fetch', null, []], 'final', [1, 'fetch', null, [1]]]],
     ['kafka', kafka(), [send(0), send(1), 'final', poll(0), poll(1)]],
     [
