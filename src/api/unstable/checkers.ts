@@ -82,6 +82,7 @@ export { type Attempt, type Effects, endOf } from '../../checkers/exactly-once/e
 export { exactlyOnce } from '../../checkers/exactly-once/exactly-once.ts';
 export { type IdempotencyOptions, idempotentReplies } from '../../checkers/exactly-once/idempotent-replies.ts';
 export type { ExactlyOnceOptions } from '../../checkers/exactly-once/options.ts';
+export { paymentGuarantees } from '../../checkers/payments/payment-guarantees.ts';
 export {
   arrayOf,
   fieldsOf,

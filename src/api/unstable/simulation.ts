@@ -24,7 +24,6 @@ export {
   type Variant,
 } from '../../definition/systems/system.ts';
 export { CATALOGUE, type CatalogueEntry, catalogueEntry } from '../../workloads/catalogue/catalogue.ts';
-export { payments } from '../../workloads/catalogue/payments.ts';
 export { listAppend } from '../../workloads/catalogue/transactions.ts';
 export { addClients, type Client } from '../../workloads/client-program.ts';
 export {

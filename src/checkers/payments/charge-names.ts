@@ -8,7 +8,7 @@ import { type Fields, isFields } from '../../history/text/values.ts';
 import { type IncrementalCheck, overriding } from '../core/online/incremental-check.ts';
 import { askedIn } from './ledger.ts';
 import type { MutableCall } from './normalizing.ts';
-import { isName, paymentsIn, statusOf } from './payment-values.ts';
+import { isName, paymentsIn, paymentStatus } from './payment-values.ts';
 
 /**
  * Replaces the ids of charges in refunds with their keys. The history may show an id only after a refund has used it, so
@@ -71,7 +71,7 @@ class ChargeNames {
   addResult(call: Invocation, result: Operation): void {
     if (result.f !== 'charge' && result.f !== LIST_OF.charge) return;
     for (const charge of paymentsIn(result)) {
-      if (!isName(charge['id']) || statusOf(charge, result) === 'failed') continue;
+      if (!isName(charge['id']) || paymentStatus(charge, result) === 'failed') continue;
       const key = askedIn(call)['idempotencyKey'] ?? charge['idempotencyKey'];
       this.#keyOfId.set(textOf(call, charge['id']), key);
       this.#keysWithId.add(textOf(call, key));

@@ -9,7 +9,7 @@ import type { Findings } from '../core/findings.ts';
 import { hasFinalMarks, isMarkedFinal } from '../core/operations/final-reads.ts';
 import { resultOf } from '../core/operations/values.ts';
 import { endOf, startOf } from '../exactly-once/effects.ts';
-import { isAsAsked, ORDER_FIELDS, type Status, statusOf } from './payment-values.ts';
+import { isAsAsked, ORDER_FIELDS, type Status, paymentStatus } from './payment-values.ts';
 
 /** Selects what identifies a payment. */
 export type IdOf = (payment: Fields, entry: Operation) => unknown;
@@ -79,7 +79,7 @@ export class Ledger {
   addSuccess(payment: Payment, attempt: Invocation): void {
     const result = resultOf(attempt);
     const reply = isFields(result.value) ? result.value : {};
-    if (statusOf(reply, result) === 'pending') payment.acceptedBy ??= attempt;
+    if (paymentStatus(reply, result) === 'pending') payment.acceptedBy ??= attempt;
     else payment.provenBy ??= attempt;
     this.#show(payment, reply, attempt);
   }
@@ -97,7 +97,7 @@ export class Ledger {
     const result = resultOf(list);
     const rows = (Array.isArray(result.value) ? (result.value as Fields[]) : []).map((given) => {
       const row: Fields = { account, ...given };
-      return { row, payment: this.#paymentOf(row, result), status: statusOf(row, result) };
+      return { row, payment: this.#paymentOf(row, result), status: paymentStatus(row, result) };
     });
     const paid: Fields[] = [];
     const listed = new Set<Payment>();

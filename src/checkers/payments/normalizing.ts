@@ -9,7 +9,7 @@ import { UsageError } from '../../support/errors.ts';
 import { type IncrementalCheck, type OpenCall, overriding } from '../core/online/incremental-check.ts';
 import { endOf, startOf } from '../exactly-once/effects.ts';
 import { REPEATED_REQUEST } from '../exactly-once/repeats.ts';
-import { DECLINED, hasField, ORDER_FIELDS, outcomeOfReply, paymentsIn, statusOf } from './payment-values.ts';
+import { DECLINED, hasField, ORDER_FIELDS, outcomeOfReply, paymentsIn, paymentStatus } from './payment-values.ts';
 
 /** A copy of a call for an inner check, which is filled in when the call completes. */
 export type MutableCall = OpenCall['call'];
@@ -65,7 +65,7 @@ class PendingPayments {
     const { invoke, outcome } = attempt;
     const completion = attempt.completion!;
     const isDeclined = outcome === 'fail' && isErrorAmong(completion.error, [DECLINED]);
-    if (!isDeclined && !(outcome === 'ok' && statusOf(reply, completion) === 'pending')) return;
+    if (!isDeclined && !(outcome === 'ok' && paymentStatus(reply, completion) === 'pending')) return;
     const request = canonicalText([invoke.f, invoke.value]);
     const { accepted, declined } = this.#byRequest.get(request) ?? { accepted: [], declined: [] };
     this.#byRequest.set(request, { accepted, declined });

@@ -27,7 +27,7 @@ import {
   normalizePayment,
   ORDER_FIELDS,
   REQUEST_SHAPES,
-  statusOf,
+  paymentStatus,
 } from './payment-values.ts';
 import { checkRefundsAndOrders } from './refunds-and-orders.ts';
 
@@ -134,7 +134,7 @@ function listedOnce(f: keyof typeof LIST_OF, idOf: IdOf): Guarantee {
 /** Lets the reply to a retry report that a pending payment has succeeded since. */
 function asSettled(reply: unknown, entry: Operation, isStatusIgnored: boolean): unknown {
   if (entry.type !== 'ok' || !Object.hasOwn(LIST_OF, entry.f) || !isFields(reply) || !('status' in reply)) return reply;
-  const status = statusOf(reply, entry);
+  const status = paymentStatus(reply, entry);
   return isStatusIgnored || status === 'pending' || status === 'succeeded' ? { ...reply, status: 'succeeded' } : reply;
 }
 

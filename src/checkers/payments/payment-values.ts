@@ -76,13 +76,13 @@ function wordIn({ status }: Fields): string {
  *
  * @throws HistoryError for an unknown status, which could mean that money moved or that it did not
  */
-export function statusOf(payment: Fields, entry: Operation): Status {
+export function paymentStatus(payment: Fields, entry: Operation): Status {
   const word = wordIn(payment);
   const given = payment['status'] ?? null;
   const status = given === null || HTTP_SUCCESS.test(word) ? 'succeeded' : STATUS_OF_WORD.get(word);
   if (status !== undefined) return status;
   throw new HistoryError(
-    `unknown status ${show(given)} in ${entry.f}. Say what it means with --rename ${typeof given === 'object' ? 'WORD' : String(given)}=STATUS (succeeded, refunded, pending or failed), or translate it in the client`,
+    `unknown status ${show(given)} in ${entry.f}. Say what it means with --rename ${typeof given === 'string' ? given : show(given)}=STATUS (succeeded, refunded, pending or failed), or translate it in the client`,
     { operation: entry.index, field: 'value' },
   );
 }
@@ -90,7 +90,7 @@ export function statusOf(payment: Fields, entry: Operation): Status {
 /** The outcome that a reply means, although its call was recorded as `ok`. */
 export function outcomeOfReply(reply: Fields, entry: Operation): 'ok' | 'fail' | 'info' {
   if (INCOMPLETE.includes(wordIn(reply))) return 'info';
-  return statusOf(reply, entry) === 'failed' ? 'fail' : 'ok';
+  return paymentStatus(reply, entry) === 'failed' ? 'fail' : 'ok';
 }
 
 /** The request, the reply or the rows in an entry. */

@@ -1,5 +1,4 @@
-import { type Guarantee, type History, type Verdict, verdictOf } from 'capcheck/unstable/checkers';
-import { payments } from 'capcheck/unstable/simulation';
+import { type Guarantee, type History, paymentGuarantees, type Verdict, verdictOf } from 'capcheck/unstable/checkers';
 import { readMovements, readPaymentKeys } from './payments.ts';
 
 export const NO_OVER_REFUND: Guarantee = {
@@ -10,7 +9,7 @@ export const NO_OVER_REFUND: Guarantee = {
   check: checkNoOverRefund,
 };
 
-const PAYMENTS = payments().guarantees[0]!.online!;
+const PAYMENTS = paymentGuarantees({}, false)[0]!.online!;
 
 /** Checks the card network's entries as a log of payments. Each entry completes the first request for it. */
 export function checkNoOverRefund(history: History): Verdict {
