@@ -136,7 +136,8 @@ export class TransactionManager implements Leader {
     if (timestamp !== ABORTED && this.isServing) this.#verifyPrepared(id, prepared, isKnown);
     if (prepared === undefined) {
       if (isKnown || timestamp !== ABORTED) return { status: 'ok' };
-      this.locks.release(id);
+      // A prepare record may be on its way into the log. The locks must then last until this decision follows it.
+      this.locks.releaseUnlessProtected(id);
     }
     const isChosen = yield* this.replica.propose({ type: 'decide', id, timestamp });
     return isChosen ? { status: 'ok' } : { status: 'not-leading', leader: null };
