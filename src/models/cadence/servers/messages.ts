@@ -102,8 +102,10 @@ export interface ActivityTask extends Run {
   readonly details: unknown;
 }
 
-/** Host → host: liveness check. */
-type Ping = Message<'ping', true>;
+/** Host → host: liveness check. Both the request and the reply say whether their sender can reach the store. */
+interface Ping extends Message<'ping', boolean> {
+  readonly hasStore: boolean;
+}
 
 /**
  * A host's reply. `refused` means that this attempt had no effect, and `unavailable` means that the outcome is unknown.
@@ -146,6 +148,7 @@ export interface AppendEvents extends Message<'append-events', StoreReply> {
 
 export type StoreReply =
   | { readonly status: 'acquired'; readonly range: number; readonly rows: readonly EventRow[] }
+  | { readonly status: 'reached' }
   | { readonly status: 'appended' }
   | { readonly status: 'fenced' }
   | { readonly status: 'unknown' }
@@ -158,7 +161,10 @@ export interface EventRow {
   readonly event: WorkflowEvent;
 }
 
-export type StoreMessage = AcquireShard | AppendEvents;
+/** Host → store: tests whether the store answers this host again. */
+type ProbeStore = Message<'probe-store', StoreReply>;
+
+export type StoreMessage = AcquireShard | AppendEvents | ProbeStore;
 
 /**
  * Worker → payment provider: charges a rider. Repeating a token never moves money twice. The reply is a free-text

@@ -1,13 +1,12 @@
-import type { LeaderSession } from 'capcheck/unstable/parts';
 import type { Host, Task } from 'capcheck/unstable/simulation';
-import { STORE_TIMEOUT_MICROS, STORE_TRY_MICROS } from './config.ts';
 import { Execution } from './execution.ts';
-import type { AppendEvents, HostReply, Run, StoreMessage, StoreReply, TaskOffer, WorkflowEvent } from './messages.ts';
+import type { AppendEvents, HostReply, Run, StoreReply, TaskOffer, WorkflowEvent } from './messages.ts';
+import type { StoreSession } from './store-session.ts';
 import type { TaskQueue } from './task-queue.ts';
 
 /** The parts of a host that its shards share. */
 interface ShardOwner {
-  readonly store: LeaderSession<StoreMessage>;
+  readonly store: StoreSession;
   readonly tasks: TaskQueue;
 }
 
@@ -122,7 +121,7 @@ export class Shard {
       serial: ++this.#serial,
       nextWorkAt,
     };
-    const reply = yield* this.owner.store.ask(message, STORE_TRY_MICROS, STORE_TIMEOUT_MICROS);
+    const reply = yield* this.owner.store.ask(message);
     // Reacquiring the shard will reveal whether the events were written. The new range id also fences off delayed
     // copies of this request.
     if (reply?.status !== 'appended') this.close();

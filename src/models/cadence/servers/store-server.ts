@@ -29,7 +29,7 @@ export class StoreServer extends ProcedureStore<StoreMessage> {
       group: 'store',
       members,
       isStandbySynchronous: true,
-      kinds: ['acquire-shard', 'append-events'],
+      kinds: ['acquire-shard', 'append-events', 'probe-store'],
       takeover: 'cadence: store leader changed',
       run: (rows, message) => tables.run(rows, message),
     });
@@ -63,6 +63,7 @@ export class HistoryTables {
   }
 
   run(rows: RowStore, message: StoreMessage): StoreReply {
+    if (message.kind === 'probe-store') return { status: 'reached' };
     if (message.kind === 'append-events') return this.appendFenced(rows, message);
     const range = (rows.get<number>(RANGES, String(message.shard)) ?? 0) + 1;
     rows.put(RANGES, String(message.shard), range);
