@@ -63,6 +63,7 @@ export {
   isUndisturbed,
 } from '../../checkers/core/cluster/fault-spans.ts';
 export {
+  CLIENT_TOLERANCE,
   type FaultState,
   type Impairment,
   isTolerable,

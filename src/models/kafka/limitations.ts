@@ -2,8 +2,10 @@
 // which the active controller reports.
 import {
   areLinked,
+  CLIENT_TOLERANCE,
   clientOf,
   type History,
+  isTolerable,
   type Invocation,
   type Limitation,
   readTopology,
@@ -28,7 +30,9 @@ const OFFLINE_PARTITION: Limitation = {
   covers: (request, situation) =>
     reportsDuring(situation.history, request, partitionsOf(situation.history, request)).some(
       ({ controller, awaited = [], awaitsAll }) => {
-        const missing = awaited.filter((broker) => !isLinked(situation, controller, broker));
+        const missing = awaited.filter(
+          (broker) => !isLinked(situation, controller, broker) || isMuted(situation, broker),
+        );
         return missing.length > 0 && (awaitsAll === true || missing.length === awaited.length);
       },
     ),
@@ -92,6 +96,12 @@ function reportsDuring(
         ({ partition, index }) => partition === report.partition && index > report.index && index < invoke.index,
       ),
   );
+}
+
+/** Whether a broker's heartbeats are lost or late, so that it stays fenced although it is running and has links. */
+function isMuted({ history, state }: Situation, broker: string): boolean {
+  const index = readTopology(history)!.servers.findIndex(({ name }) => name === broker);
+  return !isTolerable(state.impairments[index]!, CLIENT_TOLERANCE, false);
 }
 
 function isLinked({ history, state }: Situation, one: string, other: string): boolean {
