@@ -377,7 +377,7 @@ export class Host<in P extends Message = never> {
 
   /**
    * Reports that this node has just won an election, so that the preset `ambush` can interrupt its takeover. The
-   * history records it as `elected`, because `majority-serves` expects less of a cluster whose leader is slow or lossy.
+   * history records it as `elected`, so that `majority-serves` can tell a slow leader from a slow follower.
    *
    * @param group the name of the log, partition or lease that it now leads
    */

@@ -74,6 +74,17 @@ describe('a rejection that stands for an outage does not make a claim true', () 
   ])('%s', (_, design) => expect(check(quorumStore(design))).toBe('unknown'));
 });
 
+test('a rejection that faults cause passes only within a declared bound, which the verdict states', () => {
+  const bounded = (percent: number): System =>
+    quorumStore({
+      readOnlyError: 'read-only',
+      declared: { rejections: ['read-only'] },
+      claim: { maxPercentInFaults: { write: { 'read-only': percent } } },
+    });
+  expect([20, 100].map((percent) => check(bounded(percent), 'fault-in-fault'))).toEqual(['unknown', 'holds']);
+  expect(describeLimits(bounded(20).claim)).toEqual(['during faults, up to 20% "read-only" for write']);
+});
+
 describe('quorums that are not majorities', () => {
   const ownersOf = (key: string): readonly string[] => [0, 1, 2].map((i) => `n${((Number(key) + i) % 5) + 1}`);
   const WEIGHTS: Readonly<Record<string, number>> = { n1: 3, n2: 1, n3: 1, n4: 1, n5: 1 };

@@ -71,6 +71,8 @@ function record({ groups, quorums, down, lossy, cuts, home, isPinned }: Situatio
   const servers = groups.map((group, server) => ({ name: nameOf(server), votes: true, quorum: `q${group}` }));
   const recording = new Recording([], [nameOf(home)], servers).needing(quorums.need);
   recording.declare({ write: { access: 'write', requires: 'quorum', isPinned } });
+  // Without a known leader, the lossy server might be it.
+  recording.observe(nameOf(groups.length), 'elected', { group: 'log' });
   cuts.forEach(([from, to], id) => recording.start('partition', id, { grudge: { [nameOf(to)]: [nameOf(from)] } }));
   for (const server of down) recording.start('crash', server, { targets: [nameOf(server)] });
   for (const server of lossy) recording.start('loss', server, { targets: [nameOf(server)], perMillion: 100_000 });

@@ -7,7 +7,8 @@ import { client } from './store.ts';
 export default defineSystem({
   name: 'raft',
   workload: workloads.register({ independent: true }),
-  claim: { cap: 'CP', recoveryMicros: 2_000_000 },
+  // Followers keep a leader for as long as some of its heartbeats arrive.
+  claim: { cap: 'CP', recoveryMicros: 2_000_000, limitations: ['slow-leader'] },
   variants: BUGS,
   drawTopology: (random) => buildTopology(serverRow('n', random.pick([3, 5])), { clients: 5 }),
   drawSettings: (random) => ({

@@ -45,7 +45,7 @@ const MIN_REJECTIONS = 3;
 /**
  * Why a run's answers are no evidence for a choice, if some kind of operation got nothing but rejections. A rejection is
  * an answer about the data, such as "sold out", but doesn't show that the system can do any work. Whether it stands for
- * an outage takes more than one run to tell (see `whyDoubtful`).
+ * an outage takes more than one run to tell (see `whyDegraded`).
  *
  * @param answers the answered requests in the situation that the guarantee is about
  */

@@ -18,7 +18,7 @@ export interface StablePeriod {
   readonly state: FaultState;
   /** The servers that are running and free of faults, by number. */
   readonly usable: readonly number[];
-  /** Whether a slow or lossy server may have been a leader. */
+  /** Whether a slow or lossy server may have been a leader. Any server may, if the history records no elections. */
   readonly hasSlowLeader: boolean;
 }
 
@@ -42,8 +42,7 @@ const DISABLING_KINDS: readonly string[] = ['stalled-disk', 'hung-disk', 'clog']
  * A slow or lossy server is merely unusable. But if it is a leader, it may still send heartbeats, and then nothing tells
  * the others to replace it. Periods with a fault that may affect every server are left out.
  *
- * @param hasHiddenLeaders whether any server may be a leader, because the history doesn't record elections. Every
- *   period with a slow or lossy server is then left out.
+ * @param hasHiddenLeaders whether even a leader with one of the `DISABLING_KINDS` may stay, as real servers do
  */
 export function findStablePeriods(
   history: History,
@@ -60,6 +59,7 @@ export function findStablePeriods(
     calm === undefined || changes.length === 0 ? changes : [calm, ...changes.filter(({ index }) => index > calm.index)];
   const names = cluster.topology.servers.map(({ name }) => name);
   const reportsVoters = history.observations('voters').length > 0;
+  const reportsElections = history.observations(ELECTED).length > 0;
   return starts.flatMap((start, i) => {
     const untilNanos = Math.min(starts[i + 1]?.time ?? Infinity, end!.time);
     if (untilNanos - start.time <= minNanos) return [];
@@ -73,10 +73,9 @@ export function findStablePeriods(
     const hasSlowLeader = impairing.some(({ kind, targets, start: onset }) => {
       if (!hasHiddenLeaders && DISABLING_KINDS.includes(kind)) return false;
       // A rival that wins an election during the fault may be unable to tell the old leader.
-      const leaders = hasHiddenLeaders ? names : leadersBetween(history, onset.time, untilNanos);
+      const leaders = reportsElections && !hasHiddenLeaders ? leadersBetween(history, onset.time, untilNanos) : names;
       return targets!.some((name) => leaders.includes(name) && !isSecluded(state, names.indexOf(name)));
     });
-    if (hasSlowLeader && hasHiddenLeaders) return [];
     const damaging = disruptionsBetween(history, -Infinity, start.time).filter(
       ({ kind }) => DISQUALIFYING_KINDS.includes(kind) && !(kind === 'membership-change' && reportsVoters),
     );

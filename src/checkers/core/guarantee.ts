@@ -1,7 +1,7 @@
 import type { Columns } from '../../history/columns.ts';
 import type { OperationClass } from '../../history/declarations.ts';
 import type { Conversion } from '../../history/foreign-records.ts';
-import type { History } from '../../history/history.ts';
+import type { History, Invocation } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.generated.ts';
 import type { Sentence } from '../../history/text/sentence.ts';
 import type { LinearizabilityOptions } from '../linearizability/check-linearizability.ts';
@@ -111,6 +111,8 @@ export interface ChoiceTest {
   readonly outcome: string;
   /** Whether the guarantee applies to a kind of operation. */
   covers(declared: OperationClass, f: string): boolean;
+  /** For a guarantee that tolerates stray failures: the requests that were owed an answer. */
+  owedIn?(this: void, history: History): readonly Invocation[];
 }
 
 /** The number of times that a trade-off was observed, the number of opportunities for it, and an example in words. */

@@ -1,7 +1,9 @@
 import { classOf, type OperationClass } from '../../history/declarations.ts';
 import type { History, Invocation } from '../../history/history.ts';
+import { show } from '../../history/history-error.ts';
 import { cite, sentence } from '../../history/text/sentence.ts';
 import { groupBy } from '../../support/group-by.ts';
+import { isAnswered } from '../availability/answers.ts';
 import { readCore } from '../core/cluster/core.ts';
 import { finalInvocations } from '../core/cluster/phases.ts';
 import { clientOf, readTopology } from '../core/cluster/topology.ts';
@@ -20,7 +22,8 @@ export const RETRY_MICROS = 500_000;
 
 /**
  * Whether a final operation was answered. If the operation declares any rejections, every `fail` counts as an answer,
- * because the error text comes from the user's client and may not match the declared text.
+ * because the error text comes from the user's client and may not match the declared text. Such answers alone don't show
+ * a recovery (see `whyOnlyRefused`).
  */
 export function isAnswer(
   outcome: Invocation['outcome'],
@@ -63,11 +66,23 @@ export const RECOVERY: Guarantee = {
     }
     const exercised = { answeredAfterRecovery };
     const anomalies = [...findings.all(), ...probes.anomalies];
-    const reason = isWaiting ? 'the run ended while a client was repeating a final operation' : probes.whyUnknown;
+    const reason = isWaiting
+      ? 'the run ended while a client was repeating a final operation'
+      : (probes.whyUnknown ?? whyOnlyRefused(history));
     if (reason !== undefined && anomalies.length === 0) return { verdict: 'unknown', exercised, reason };
     return verdictOf(anomalies, exercised, answeredAfterRecovery > 0 ? undefined : 'no final operation ran');
   },
 };
+
+/** Why a kind of final operation may stand for an outage: all that it got were failures that it does not declare. */
+function whyOnlyRefused(history: History): string | undefined {
+  for (const [f, own] of groupBy(finalInvocations(history), ({ invoke }) => invoke.f)) {
+    const refused = own.find((one) => isAnswer(one.outcome, classOf(history, one)));
+    if (refused === undefined || own.some((one) => isAnswered(history, one))) continue;
+    return `every final ${f} failed, as with ${show(refused.completion!.error)}. If that is a normal response, add it to the operation's "rejections"`;
+  }
+  return undefined;
+}
 
 function finalOperationsByClient(history: History): Iterable<readonly Invocation[]> {
   const topology = readTopology(history);

@@ -1,3 +1,4 @@
+import { describeBounds } from '../../checkers/availability/degradation.ts';
 import { exemptOperationsOf } from '../../checkers/core/claims/choice.ts';
 import type { HistoryClaim } from '../../checkers/core/claims/history-claim.ts';
 import { listText } from '../../history/text/plain-text.ts';
@@ -25,7 +26,10 @@ export function describeLimits(claim: Claim): readonly string[] {
   if (claim.cap === undefined) return [];
   const exempt = exemptOperationsOf(claim);
   const local = Object.entries(claim.operations).flatMap(([f, { access }]) => (access === 'local' ? f : []));
+  const bounds = describeBounds(claim.maxPercentInFaults ?? {});
   return [
+    ...(bounds.length > 0 ? [`during faults, up to ${listText(bounds)}`] : []),
+    ...(claim.limitations?.includes('slow-leader') === true ? ['a slow leader may stay'] : []),
     ...(exempt.length > 0 ? [`exempt: ${listText(exempt)}`] : []),
     ...(local.length > 0 ? [`local to the client: ${listText(local)}`] : []),
     ...(claim.hasPinnedClients === true ? ['clients are pinned to their servers'] : []),

@@ -44,6 +44,8 @@ export const CLAIM: Claim = {
     goodputRecovery({ percent: 90, withinMicros: 1_000_000, recoveryMicros: 2_000_000 }),
     LIVENESS,
   ],
+  /** A side that has lost most of the index returns what it has, and marks that as partial. */
+  maxPercentInFaults: { nearby: { fallback: 95 }, track: { fallback: 95 } },
   tradeoffs: [missedDrivers({ report: 'locate', lookup: 'nearby' }), DEGRADED_ANSWERS],
   faultModel: {
     faults: [...EVERYDAY_FAULTS, 'hot-key'],

@@ -49,6 +49,8 @@ export const CLAIM: Claim = {
     boundedRetries({ retryPercent: 20, retryReserve: 3 }),
     LIVENESS,
   ],
+  /** A gateway falls back whenever it can't reach the service that would personalize the answer. */
+  maxPercentInFaults: { browse: { fallback: 60 }, play: { fallback: 50 } },
   tradeoffs: [STALE_HOME_PAGES, DEGRADED_ANSWERS],
   faultModel: {
     faults: [...EVERYDAY_FAULTS, 'hot-key'],

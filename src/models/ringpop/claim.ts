@@ -35,6 +35,7 @@ export const CLAIM: Claim = {
     LIVENESS,
   ],
   failoverMicros: 3_000_000,
+  limitations: ['slow-leader'],
   tradeoffs: [
     missedDrivers({ report: 'locate', lookup: 'nearby' }),
     FALSE_DEATHS,

@@ -8,11 +8,13 @@ import { tallyOutcomes } from '../../availability/outcome-counts.ts';
 import { Cluster } from '../cluster/cluster.ts';
 import { isHealthy } from '../cluster/fault-states.ts';
 import { finalPhaseStart } from '../cluster/phases.ts';
+import type { Guarantee } from '../guarantee.ts';
 import type { AvailabilityCost } from './claim-result.ts';
 import { latenciesOf } from './latencies.ts';
 
 /** Computes the cost of the CAP choice in one run, from operations that sent a request to a server. */
-export function computeAvailabilityCost(history: History): AvailabilityCost {
+export function computeAvailabilityCost(history: History, guarantees: readonly Guarantee[]): AvailabilityCost {
+  const owed = new Set(guarantees.flatMap(({ choice }) => choice?.owedIn?.(history) ?? []));
   const invocations = requestsOf(history);
   const recorded = Cluster.of(history);
   // Without voters there is no majority from which a client could be cut off.
@@ -36,7 +38,7 @@ export function computeAvailabilityCost(history: History): AvailabilityCost {
       of: majority.length,
     },
     ...(recorded !== undefined && history.hasTimes && measureLatencies(history, invocations, recorded)),
-    ...(recorded !== undefined && { outcomes: tallyOutcomes(history, recorded) }),
+    ...(recorded !== undefined && { outcomes: tallyOutcomes(history, recorded, owed) }),
     serveAgainMicros: cluster === undefined ? undefined : longestReturn(history, invocations, cluster),
   };
 }

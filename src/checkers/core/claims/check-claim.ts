@@ -25,7 +25,7 @@ export function checkClaim(
 ): ClaimResult {
   const history = declared(recorded, claim);
   const labels = labelSource(history, claim);
-  const availabilityCost = computeAvailabilityCost(history);
+  const availabilityCost = computeAvailabilityCost(history, claim.guarantees);
   const guarantees = listedGuarantees(claim, history).map((guarantee) =>
     guaranteeResultOf(
       guarantee,

@@ -1,6 +1,7 @@
 import { isExempt } from '../../../history/declarations.ts';
 import { countOf, listText } from '../../../history/text/plain-text.ts';
-import { whyDoubtful, whyNeverAlone } from '../../availability/outcome-counts.ts';
+import { whyDegraded } from '../../availability/degradation.ts';
+import { whyNeverAlone } from '../../availability/outcome-counts.ts';
 import type { ChoiceTest } from '../guarantee.ts';
 import type { VerdictKind } from '../verdict.ts';
 import { BASES, whyUnchecked } from './cap-guarantees.ts';
@@ -73,14 +74,11 @@ export function exemptOperationsOf(claim: HistoryClaim): readonly string[] {
 
 /** A declared rejection or a `local` operation is exempt from the choice, so neither may stand for an outage. */
 function findDoubt(claim: HistoryClaim, score: Score, measures: readonly ChoiceMeasure[]): string | undefined {
-  for (const [f, { access }] of Object.entries(measures.length > 0 ? declarationsFor(claim) : {})) {
-    const isCovered = access === 'local' || measures.some(({ operations }) => operations.includes(f));
-    const doubt = isCovered ? whyDoubtful(score.availabilityCost.outcomes ?? [], f) : undefined;
-    if (doubt === undefined) continue;
-    const remedy = access === 'local' ? 'declare it as a read or a write' : 'remove it from "rejections"';
-    return `${doubt}. If that means that a server is unavailable, ${remedy}`;
-  }
-  return undefined;
+  if (measures.length === 0) return undefined;
+  const covered = Object.entries(declarationsFor(claim)).filter(
+    ([f, { access }]) => access === 'local' || measures.some(({ operations }) => operations.includes(f)),
+  );
+  return whyDegraded(score.availabilityCost.outcomes ?? [], Object.fromEntries(covered), claim.maxPercentInFaults);
 }
 
 /** What keeps the choice from holding, however the search was narrowed. */

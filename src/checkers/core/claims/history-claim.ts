@@ -5,6 +5,7 @@ import { whyInvalidNeeds } from '../../../history/needs.ts';
 import type { Operation } from '../../../history/operation.generated.ts';
 import type { Vocabulary } from '../../../history/text/vocabulary.ts';
 import { InvalidTestError } from '../../../support/errors.ts';
+import type { OutcomeBounds } from '../../availability/degradation.ts';
 import type { Limitation } from '../../availability/majority-serves.ts';
 import { IMPLICIT_LIVENESS } from '../../recovery/liveness.ts';
 import type { Guarantee, Tradeoff } from '../guarantee.ts';
@@ -40,8 +41,16 @@ export interface HistoryClaim extends Vocabulary {
    * default, a client must fail over to another one.
    */
   readonly hasPinnedClients?: boolean;
-  /** Exceptions to `majority-serves` and `dependencies-suffice`. */
-  readonly limitations?: readonly Limitation[];
+  /**
+   * Exceptions to `majority-serves` and `dependencies-suffice`. `slow-leader` declares that a slow or lossy leader may
+   * keep its role, and serve nobody.
+   */
+  readonly limitations?: readonly (Limitation | 'slow-leader')[];
+  /**
+   * Bounds the rejections, fallbacks and stray failures that faults make more frequent, as in
+   * `{ write: { 'over quota': 30 }, read: { fallback: 50 } }`. If one rises without a bound, the result is `unknown`.
+   */
+  readonly maxPercentInFaults?: OutcomeBounds;
   readonly statement: string;
   /** Notes that appear with every result, such as a way in which a model is stronger than the real system. */
   readonly caveats?: readonly string[];

@@ -21,14 +21,16 @@ const REJECTIONS_ADVICE =
   'if an error is a regular answer, such as a conflict, add it to the "rejections" of its operation';
 
 /** The fields of a system's claim that follow from the test's `cap`. */
-export function capClaimOf(test: ServiceTest): Pick<CapClaim, 'cap' | 'failoverMicros' | 'hasPinnedClients'> {
-  const { cap, workload } = test;
+export function capClaimOf(test: ServiceTest): Omit<CapClaim, 'operations' | 'guarantees'> {
+  const { cap, workload, limitations, maxPercentInFaults } = test;
   if (cap === undefined) return {};
   const failoverMicros = failoverMillisOf(test) * MICROS_PER_MILLI;
   return {
     cap,
     hasPinnedClients: true,
     ...(hasFailover({ cap, operations: workload.operations }) && { failoverMicros }),
+    ...(limitations && { limitations }),
+    ...(maxPercentInFaults && { maxPercentInFaults }),
   };
 }
 
@@ -48,14 +50,16 @@ export function capGuaranteesOf(test: ServiceTest, listed: readonly Guarantee[])
   const options = {
     failoverMicros: failoverMillis * MICROS_PER_MILLI,
     timeoutMicros: test.timeoutMillis * MICROS_PER_MILLI,
+    limitations: test.limitations ?? [],
     hasHiddenLeaders: true,
   };
   const adapted = [majorityServes(options), dependenciesSuffice(options), availableAtHome(failoverMillis)].map(
     doubtingRefusals,
   );
   return all.slice(listed.length).map(({ isDerived: _, ...derived }) => {
-    const { check, notes, promise } = adapted.find(({ name }) => name === derived.name) ?? derived;
-    return { ...derived, check, promise, ...(notes && { notes }) };
+    const { check, notes, promise, choice } = adapted.find(({ name }) => name === derived.name) ?? derived;
+    const worded = { ...choice!, situation: derived.choice!.situation };
+    return { ...derived, check, promise, choice: worded, ...(notes && { notes }) };
   });
 }
 

@@ -68,6 +68,8 @@ const SERVICE_OPTIONS: readonly string[] = [
   'cap',
   'capRoles',
   'failoverMillis',
+  'limitations',
+  'maxPercentInFaults',
   'faultMillis',
   'faultLimits',
   'fileSystem',
@@ -363,7 +365,9 @@ function checkReplicas({ nodes, replicas }: TestContent): void {
 function checkCap(definition: TestContent): void {
   const { cap, capRoles = {}, nodes, live } = definition;
   if (cap === undefined) {
-    const unused = ['capRoles', 'failoverMillis'].find((option) => option in definition);
+    const unused = ['capRoles', 'failoverMillis', 'limitations', 'maxPercentInFaults'].find(
+      (option) => option in definition,
+    );
     if (unused !== undefined) throw new TypeError(`"${unused}" has no effect without "cap"; remove it.`);
     return;
   }

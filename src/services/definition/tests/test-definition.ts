@@ -1,4 +1,4 @@
-import type { CapChoice } from '../../../checkers/core/claims/history-claim.ts';
+import type { CapChoice, HistoryClaim } from '../../../checkers/core/claims/history-claim.ts';
 import type { Guarantee } from '../../../checkers/core/guarantee.ts';
 import type { ExpectedVerdict } from '../../../checkers/core/verdict.ts';
 import type { IsolationLevel } from '../../../checkers/isolation/level.ts';
@@ -165,6 +165,10 @@ export interface TestDefinition<
   readonly capRoles?: CapRoles<NoInfer<Role>>;
   /** With `cap`: the time to replace a leader, and to serve again after a restart. Default: `recoveryMillis`. */
   readonly failoverMillis?: number;
+  /** With `cap`: when a connected majority need not serve, such as `['slow-leader']`. */
+  readonly limitations?: NonNullable<HistoryClaim['limitations']>;
+  /** With `cap`: bounds on the rejections and failures that faults cause, as in `{ acquire: { held: 80 } }`. */
+  readonly maxPercentInFaults?: NonNullable<HistoryClaim['maxPercentInFaults']>;
   /**
    * The faults to inject, as in `--faults`: either one preset, or any fault kinds, partition shapes and aliases. You
    * can also include `defineFault` results, and names of faults that the test's stores define. Default: crash,

@@ -11,6 +11,7 @@ function setting(isLocal: boolean, claim: SettingClaim): StoreSetting {
     // An election takes up to a second. It has only five timeouts to choose from, so members whose clocks tick together
     // split the vote one time in five, and sometimes several times in a row.
     failoverMillis: 4_000,
+    limitations: ['slow-leader'],
     timeoutMillis: 1_000,
     ...etcdRegisters('n', { serializable: isLocal }),
   });

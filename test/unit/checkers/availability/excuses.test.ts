@@ -120,11 +120,13 @@ test.each([
 test.each([
   [['s1', 's2'], [], 'vacuous'],
   [undefined, ['sold out'], 'holds'],
+  [undefined, ['busy'], 'unknown'],
   [undefined, [], 'violated'],
 ])('recovery if all final attempts fail, with the core %j and the rejections %j: %s', (core, rejections, expected) => {
   const recording = new Recording().declare({ put: { access: 'write', requires: 'any-server', rejections } });
   recording.heal(core).final();
-  for (let i = 0; i < FINAL_ATTEMPTS; i++) recording.invoke(0, 'put', ['x', 1]).complete(0, 'fail');
+  for (let i = 0; i < FINAL_ATTEMPTS; i++)
+    recording.invoke(0, 'put', ['x', 1]).complete(0, 'fail', undefined, { error: 'sold out' });
   expect(RECOVERY.check(recording.history()).verdict).toBe(expected);
 });
 

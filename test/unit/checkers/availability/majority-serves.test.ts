@@ -132,49 +132,75 @@ describe('a client whose local server is unusable', () => {
 });
 
 describe('a slow or lossy server', () => {
+  const DECLARED = majorityServes({ ...FAILOVER, limitations: ['slow-leader'] });
   const elect = (recording: Recording, server: string, group = 'log'): Recording =>
     recording.observe(server, 'elected', { group });
   const outageAfter = (recording: Recording, kind: string): Recording =>
     send(recording.start(kind, 1, { ...LOSSY, micros: 20_000 }).wait(1_000), 1, '----');
 
   test.each(['loss', 'lost-message', 'server-partition', 'lost-reply', 'delay', 'slow-cpu', 'slow-disk'])(
-    'with %s is an excuse only if it leads',
+    'with %s is an excuse only if it leads, and the claim declares that',
     (kind) => {
-      expect(verdictOn(outageAfter(elect(new Recording(), 's2'), kind))).toBe(VIOLATED);
-      expect(verdictOn(outageAfter(elect(new Recording(), 's1'), kind))).toBe('vacuous');
+      const verdictsIfLedBy = (leader: string): readonly string[] =>
+        [GUARANTEE, DECLARED].map((one) => verdictOn(outageAfter(elect(new Recording(), leader), kind), one));
+      expect(verdictsIfLedBy('s2')).toEqual([VIOLATED, VIOLATED]);
+      expect(verdictsIfLedBy('s1')).toEqual(['unknown', 'vacuous']);
     },
   );
 
+  test('needs no declaration if the system serves all the same', () => {
+    expect(verdictOn(send(afterFailover(LOSSY, 'loss'), 1, '++++'))).toBe('holds');
+  });
+
+  test('does not hide an outage at another time', () => {
+    const recording = outageAfter(elect(new Recording(), 's1'), 'loss').stop('loss', 1).wait(1_000);
+    expect(verdictOn(send(recording, 1, '----'))).toBe(VIOLATED);
+  });
+
   test.each(['stalled-disk', 'clog'])('with a %s must be replaced even if it leads', (kind) => {
-    expect(verdictOn(outageAfter(elect(new Recording(), 's1'), kind))).toBe(VIOLATED);
+    expect(verdictOn(outageAfter(elect(new Recording(), 's1'), kind), DECLARED)).toBe(VIOLATED);
   });
 
   test('leads until another server is elected in the same group', () => {
     const after = (group: string): Recording => elect(elect(new Recording(), 's1'), 's2', group);
     expect(verdictOn(outageAfter(after('log'), 'loss'))).toBe(VIOLATED);
-    expect(verdictOn(outageAfter(after('locks'), 'loss'))).toBe('vacuous');
+    expect(verdictOn(outageAfter(after('locks'), 'loss'))).toBe('unknown');
   });
 
   test('may become the leader during the fault', () => {
-    expect(verdictOn(elect(outageAfter(elect(new Recording(), 's2'), 'loss'), 's1'))).toBe('vacuous');
+    expect(verdictOn(elect(outageAfter(elect(new Recording(), 's2'), 'loss'), 's1'))).toBe('unknown');
   });
 
   test('may go on leading after a rival was elected during the fault', () => {
     const recording = elect(new Recording(), 's1').start('loss', 1, LOSSY).wait(10);
     elect(recording, 's2').wait(10).start('duplication', 2, { perMillion: 1_000 }).wait(1_000);
-    expect(verdictOn(send(recording, 1, '----'))).toBe('vacuous');
+    expect(verdictOn(send(recording, 1, '----'))).toBe('unknown');
   });
 
   test('leaves a count and a note if it was an excuse', () => {
     const history = outageAfter(elect(new Recording(), 's1'), 'loss').final().history();
-    expect(GUARANTEE.check(history).exercised).toMatchObject({ excused: 4, unanswered: 0 });
-    expect(GUARANTEE.notes!(history)).toEqual([expect.stringContaining('a slow or lossy server was the leader')]);
+    expect(DECLARED.check(history).exercised).toMatchObject({ excused: 4, unanswered: 0 });
+    expect(DECLARED.notes!(history)).toEqual([expect.stringContaining('while the leader was slow or lossy')]);
   });
 
-  test('brings a hint if the system reports no elections', () => {
-    const hintsOn = (recording: Recording) => GUARANTEE.check(outageAfter(recording, 'loss').final().history());
-    expect(hintsOn(new Recording())).toMatchObject({ hints: [expect.stringContaining('host.elected()')] });
-    expect(hintsOn(elect(new Recording(), 's2'))).not.toHaveProperty('hints');
+  test.each([
+    ['s1', GUARANTEE, /leader, declare limitations: \['slow-leader'\]$/],
+    [undefined, GUARANTEE, /leader, declare limitations: \['slow-leader'\], and call host\.elected/],
+    [undefined, DECLARED, /leader, call host\.elected/],
+  ])('is undecided until the limitation is declared and the leader is known: %#', (leader, guarantee, advice) => {
+    const recording = leader === undefined ? new Recording() : elect(new Recording(), leader);
+    expect(guarantee.check(outageAfter(recording, 'loss').final().history())).toMatchObject({
+      verdict: 'unknown',
+      reason: expect.stringMatching(advice),
+    });
+  });
+
+  test('may be the leader of real servers, which report no elections', () => {
+    const hidden = { ...FAILOVER, hasHiddenLeaders: true };
+    const verdicts = [majorityServes(hidden), majorityServes({ ...hidden, limitations: ['slow-leader'] })].map((one) =>
+      verdictOn(outageAfter(new Recording(), 'stalled-disk'), one),
+    );
+    expect(verdicts).toEqual(['unknown', 'vacuous']);
   });
 });
 
@@ -357,7 +383,7 @@ test('a limitation excuses only the requests that it covers, and is printed only
 
 test.each([
   ['in the majority excuses it', 's3', S1_ALONE, 'vacuous'],
-  ['that the majority still hears excuses it', 's1', { grudge: { s1: ['s2', 's3'] } }, 'vacuous'],
+  ['that the majority still hears leaves it open', 's1', { grudge: { s1: ['s2', 's3'] } }, 'unknown'],
   ['that is cut off is no excuse', 's1', S1_ALONE, VIOLATED],
 ])('if leaders are hidden, a stalled thread of a server %s', (_, server, partition, expected) => {
   const recording = new Recording().start('stalled-thread', 2, { targets: [server], thread: 7 });

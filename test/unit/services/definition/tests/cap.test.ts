@@ -36,6 +36,7 @@ test.each<[string, object]>([
   ['"voters"', { capRoles: { voters: 'n' } }],
   ['AP cannot be checked through api', { ...AP, nodes: { n: etcd(), api } }],
   [`remove 'clients' from "live.links"`, { live: { links: [['clients', 'n']] } }],
+  ['"maxPercentInFaults" has no effect', { cap: undefined, maxPercentInFaults: {} }],
   ['"failoverMillis" has no effect', { cap: undefined, failoverMillis: 1 }],
 ])('a definition is refused: %s', (message, options) => {
   expect(() => defineTest({ ...CP, ...options })).toThrow(message);
@@ -50,11 +51,17 @@ describe.each([simulated, live])('%o', (systemOf) => {
     ['Use at least 3 clients', { clients: 2 }],
     ['none of its guarantees checks consistency', { workload: workloads.uniqueIds() }],
     ['none of its guarantees checks convergence', { cap: 'AP' }],
+    ['maxPercentInFaults.reed', { maxPercentInFaults: { reed: { unanswered: 5 } } }],
   ])('refuses a test: %s', (message, options) => {
     expect(() => {
       const system = systemOf(options);
       system.runner!.tryOut!(drawPlan(system, { seed: 0, preset: 'none' }), { system });
     }).toThrow(message);
+  });
+
+  test('passes its bounds and limitations on to the claim', () => {
+    const declared = { limitations: ['slow-leader'], maxPercentInFaults: { read: { unanswered: 5 } } } as const;
+    expect(systemOf(declared).claim).toMatchObject(declared);
   });
 
   test('lets the store vote, and never cuts clients off from the services in front of it', () => {
