@@ -5,12 +5,12 @@ import { show } from '../../history/history-error.ts';
 import { partOf } from '../../history/text/plain-text.ts';
 import { is, type Rule } from '../../support/options.ts';
 import {
-  type Comparison,
-  NO_COMPARISON,
+  type PairCounts,
+  NO_PAIRS,
   type OutcomeCount,
   outcomeKey,
   situationKey,
-  totalOf,
+  sumOfCounts,
 } from './outcome-counts.ts';
 
 /**
@@ -43,7 +43,7 @@ export function whyDegraded(
 ): string | undefined {
   const shares = counts
     .filter((one) => Object.hasOwn(operations, one.f) && isSuspect(one, operations[one.f]!))
-    .map((one): Share => ({ ...one, total: totalOf(peersOf(counts, one)) }));
+    .map((one): Share => ({ ...one, total: sumOfCounts(peersOf(counts, one)) }));
   const level = SIGNIFICANCE / shares.length;
   const exceeds = ({ count, total }: Share, percent: number): boolean =>
     binomialTail(count, total, percent / 100) <= level;
@@ -65,10 +65,10 @@ export function whyDegraded(
     needed[share.f] = { ...needed[share.f], [nameOf(share)]: percent };
   }
   const healthy = peersOf(counts, { f: worst.f, situation: 'healthy' });
-  const usual = totalOf(healthy.filter((one) => outcomeKey(one) === outcomeKey(worst)));
+  const usual = sumOfCounts(healthy.filter((one) => outcomeKey(one) === outcomeKey(worst)));
   const contrast =
     boundOf(worst) === undefined
-      ? `in ${partOf(usual, totalOf(healthy), 'request')} without faults`
+      ? `in ${partOf(usual, sumOfCounts(healthy), 'request')} without faults`
       : `the claim allows only ${boundOf(worst)}%`;
   return `${describeShare(worst)}, but ${contrast}. If the design intends that, declare maxPercentInFaults: ${sourceOf(needed)}`;
 }
@@ -88,7 +88,7 @@ function isSuspect({ situation, outcome }: OutcomeCount, declared: Declarations[
  * faults show that it doesn't arise by itself.
  */
 function rises(share: Share, counts: readonly OutcomeCount[], level: number): boolean {
-  const { f, outcome, before = NO_COMPARISON, after = NO_COMPARISON } = share;
+  const { f, outcome, before = NO_PAIRS, after = NO_PAIRS } = share;
   const faultFree = peersOf(counts, { f, situation: 'fault-free' });
   const needsFaults = faultFree.length > 0 && faultFree.every((one) => outcomeKey(one) !== outcomeKey(share));
   const runs = peersOf(counts, share).find((one) => one.outcome === 'ok')?.runs ?? 0;
@@ -100,7 +100,7 @@ function rises(share: Share, counts: readonly OutcomeCount[], level: number): bo
  * A one-sided sign test. The requests of a run are correlated, so each run has one vote. A few runs can't reach the
  * level, so if most of them vote for a rise and none against, their requests vote instead, which errs on the side of doubt.
  */
-function isSignificant({ inFaults, inControls, runsUp, runsDown }: Comparison, runs: number, level: number): boolean {
+function isSignificant({ inFaults, inControls, runsUp, runsDown }: PairCounts, runs: number, level: number): boolean {
   if (binomialTail(runsUp, runsUp + runsDown, 0.5) <= level) return true;
   return runsDown === 0 && 2 * runsUp > runs && binomialTail(inFaults, inFaults + inControls, 0.5) <= level;
 }

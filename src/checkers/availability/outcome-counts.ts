@@ -29,14 +29,14 @@ export interface OutcomeCount {
   /** For `ok`, which is listed even with a count of 0: the number of runs in which the situation arose. */
   readonly runs?: number;
   /** How the requests compare with earlier ones of the same run, and with later ones (see `tallySituation`). */
-  readonly before?: Comparison;
-  readonly after?: Comparison;
+  readonly before?: PairCounts;
+  readonly after?: PairCounts;
   /** Whether a control had the outcome after the situation had arisen. */
   readonly recurs?: boolean;
 }
 
 /** How often an outcome occurred in pairs of a request during a fault and a control. */
-export interface Comparison {
+export interface PairCounts {
   readonly inFaults: number;
   readonly inControls: number;
   /** The number of runs in which `inFaults` was the greater of the two, and in which it was the smaller. */
@@ -44,7 +44,7 @@ export interface Comparison {
   readonly runsDown: number;
 }
 
-export const NO_COMPARISON: Comparison = { inFaults: 0, inControls: 0, runsUp: 0, runsDown: 0 };
+export const NO_PAIRS: PairCounts = { inFaults: 0, inControls: 0, runsUp: 0, runsDown: 0 };
 
 type Situation = Pick<OutcomeCount, 'situation' | 'missing'>;
 type Outcome = Pick<OutcomeCount, 'outcome' | 'error'>;
@@ -145,7 +145,7 @@ function pairUp(
   return pairs;
 }
 
-function compare(pairs: readonly [Sample, Sample][], hasOutcome: (sample: Sample) => boolean): Comparison {
+function compare(pairs: readonly [Sample, Sample][], hasOutcome: (sample: Sample) => boolean): PairCounts {
   const inFaults = pairs.filter(([member]) => hasOutcome(member)).length;
   const inControls = pairs.filter(([, control]) => hasOutcome(control)).length;
   return { inFaults, inControls, runsUp: Number(inFaults > inControls), runsDown: Number(inFaults < inControls) };
@@ -159,13 +159,13 @@ export function addOutcomes(counts: readonly OutcomeCount[]): readonly OutcomeCo
       const merged = { ...a, count: a.count + b.count };
       if (b.runs !== undefined) return { ...merged, runs: (a.runs ?? 0) + b.runs };
       if (b.before === undefined) return merged;
-      const [before, after] = [addComparisons(a.before, b.before), addComparisons(a.after, b.after)];
+      const [before, after] = [addPairs(a.before, b.before), addPairs(a.after, b.after)];
       return { ...merged, before, after, recurs: a.recurs === true || b.recurs === true };
     }),
   );
 }
 
-function addComparisons(a: Comparison = NO_COMPARISON, b: Comparison = NO_COMPARISON): Comparison {
+function addPairs(a: PairCounts = NO_PAIRS, b: PairCounts = NO_PAIRS): PairCounts {
   return {
     inFaults: a.inFaults + b.inFaults,
     inControls: a.inControls + b.inControls,
@@ -194,7 +194,7 @@ export function describeWeaknesses(counts: readonly OutcomeCount[], operations: 
   const narrowed = counts.filter(({ f, missing }) => missing !== undefined && operations.includes(f));
   return [...groupBy(narrowed, ({ missing }) => missing)]
     .filter(([, own]) => own.every(({ outcome, count }) => outcome !== 'ok' || count === 0))
-    .map(([name, own]) => `nothing succeeded without ${name} (${countOf(totalOf(own), 'request')})`);
+    .map(([name, own]) => `nothing succeeded without ${name} (${countOf(sumOfCounts(own), 'request')})`);
 }
 
 export function situationKey({ situation, missing }: Situation): string {
@@ -205,6 +205,6 @@ export function outcomeKey({ outcome, error }: Outcome): string {
   return `${outcome} ${error}`;
 }
 
-export function totalOf(counts: readonly OutcomeCount[]): number {
+export function sumOfCounts(counts: readonly OutcomeCount[]): number {
   return counts.reduce((total, { count }) => total + count, 0);
 }
