@@ -3,7 +3,7 @@
 import { parseName, UnknownNameError } from './unknown-name-error.ts';
 
 /** What the value of one option may be. `undefined` always stands for an option that was left out. */
-export interface Rule {
+export interface OptionRule {
   /** Completes `must be …`. */
   readonly expected: string;
   readonly fits: (value: unknown) => boolean;
@@ -13,7 +13,7 @@ export interface Rule {
 }
 
 /** A rule for each option of a type, so that the compiler notices a missing one. */
-export type Schema<Options> = Readonly<Record<keyof Options, Rule>>;
+export type Schema<Options> = Readonly<Record<keyof Options, OptionRule>>;
 
 /** The options type for a function that takes no options. */
 export type NoOptions = Readonly<Record<string, never>>;
@@ -31,7 +31,12 @@ export function checkOptions<Options extends object>(
   checkFields(options, schema, '', subject);
 }
 
-function checkFields(value: object, schema: Readonly<Record<string, Rule>>, prefix: string, subject: string): void {
+function checkFields(
+  value: object,
+  schema: Readonly<Record<string, OptionRule>>,
+  prefix: string,
+  subject: string,
+): void {
   const unknown = Object.keys(value).find((name) => !Object.hasOwn(schema, name));
   if (unknown !== undefined) {
     const known = Object.keys(schema).map((name) => prefix + name);
@@ -44,7 +49,7 @@ function checkFields(value: object, schema: Readonly<Record<string, Rule>>, pref
   }
 }
 
-function check(value: unknown, rule: Rule, path: string, subject: string): void {
+function check(value: unknown, rule: OptionRule, path: string, subject: string): void {
   if (!rule.fits(value)) throw new TypeError(`"${path}" of ${subject} must be ${rule.expected}, not ${show(value)}.`);
   rule.checkParts?.(value as never, path, subject);
 }
@@ -59,15 +64,15 @@ function isObject(value: unknown): value is object {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
-function ofType(type: string, expected: string): Rule {
+function ofType(type: string, expected: string): OptionRule {
   return { expected, fits: (value) => typeof value === type };
 }
 
-function numeric(expected: string, fits: (value: number) => boolean): Rule {
+function numeric(expected: string, fits: (value: number) => boolean): OptionRule {
   return { expected, fits: (value) => typeof value === 'number' && fits(value) };
 }
 
-function listOf(item: Rule): Rule {
+function listOf(item: OptionRule): OptionRule {
   return {
     expected: 'a list',
     fits: Array.isArray,
@@ -76,7 +81,7 @@ function listOf(item: Rule): Rule {
   };
 }
 
-function recordOf(item: Rule): Rule {
+function recordOf(item: OptionRule): OptionRule {
   return {
     expected: 'an object',
     fits: isObject,
@@ -85,7 +90,7 @@ function recordOf(item: Rule): Rule {
   };
 }
 
-function fieldsOf<Options>(schema: Schema<Options>): Rule {
+function fieldsOf<Options>(schema: Schema<Options>): OptionRule {
   return {
     expected: 'an object',
     fits: isObject,
@@ -93,7 +98,7 @@ function fieldsOf<Options>(schema: Schema<Options>): Rule {
   };
 }
 
-function oneOf(names: readonly string[]): Rule {
+function oneOf(names: readonly string[]): OptionRule {
   return {
     expected: `one of ${names.join(', ')}`,
     fits: (value) => typeof value === 'string',
@@ -102,7 +107,7 @@ function oneOf(names: readonly string[]): Rule {
   };
 }
 
-function either(...rules: readonly Rule[]): Rule {
+function either(...rules: readonly OptionRule[]): OptionRule {
   return {
     expected: rules.map(({ expected }) => expected).join(' or '),
     fits: (value) => rules.some(({ fits }) => fits(value)),
@@ -110,7 +115,7 @@ function either(...rules: readonly Rule[]): Rule {
   };
 }
 
-function required(rule: Rule): Rule {
+function required(rule: OptionRule): OptionRule {
   return { ...rule, isRequired: true };
 }
 
@@ -118,7 +123,7 @@ type Simple = 'anything' | 'string' | 'strings' | 'boolean' | 'false' | 'functio
 type Numeric = 'positiveInteger' | 'wholeNumber' | 'nonNegative' | 'percent';
 
 /** The rules. `anything` is for values that are free-form, or that their reader parses. */
-export const is: Readonly<Record<Simple | Numeric, Rule>> & {
+export const is: Readonly<Record<Simple | Numeric, OptionRule>> & {
   readonly listOf: typeof listOf;
   readonly recordOf: typeof recordOf;
   readonly fields: typeof fieldsOf;

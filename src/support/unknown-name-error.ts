@@ -48,25 +48,6 @@ export function checkOptionNames(subject: string, options: object, known: readon
   if (unknown !== undefined) throw new UnknownNameError(`option of ${subject}`, unknown, known);
 }
 
-/**
- * Validates the options of a function, since a test file is not type-checked when it is loaded.
- *
- * @param allowed the values of each option, or of its items if it is a list; undefined if it is not an enumeration
- * @throws UnknownNameError
- */
-export function checkOptions<Options extends object>(
-  callee: string,
-  options: Options,
-  allowed: Readonly<Record<keyof Options, readonly string[] | undefined>>,
-): void {
-  checkOptionNames(`${callee}()`, options, Object.keys(allowed));
-  for (const [name, value] of Object.entries(options) as [keyof Options & string, string | string[] | undefined][]) {
-    const values = allowed[name];
-    for (const each of [value ?? []].flat())
-      if (values?.includes(each) === false) throw new UnknownNameError(`${name} of ${callee}()`, each, values);
-  }
-}
-
 /** @throws UnknownNameError for a name that is not in `known` */
 export function parseName<Name extends string>(what: string, given: string, known: readonly Name[]): Name {
   const name = known.find((candidate) => candidate === given);

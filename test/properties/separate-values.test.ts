@@ -24,7 +24,9 @@ describe('an allowed sequence without one of its values stays allowed', () => {
     let leftOut = 0;
     for (const seed of seeds(HISTORIES, 0)) {
       const history = randomHistory(subject, shapeOf(seed), seed);
-      const verdict = checkLinearizability(history, { spec });
+      // A kind of operation that never succeeds would make the verdict vacuous, without an order.
+      const fs = spec.operations.filter((f) => history.of(f).some(({ outcome }) => outcome !== 'fail'));
+      const verdict = checkLinearizability(history, { spec, fs });
       if (verdict.verdict !== 'holds' || verdict.certificate?.kind !== 'linearization') continue;
       const all = callsOf(history);
       const sequence = (verdict.certificate.orders[0]?.operations ?? []).map((index) =>

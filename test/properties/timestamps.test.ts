@@ -114,8 +114,10 @@ function toHistory({ transactions }: Example, record: (timestamp: number) => unk
 }
 
 function check(history: History, { level, initial }: Rules): Verdict {
-  const options = { level, initial: () => initial };
-  return level === EXTERNAL ? checkExternalConsistency(history, options) : checkTimestamps(history, options);
+  const options = { initial: () => initial };
+  return level === EXTERNAL
+    ? checkExternalConsistency(history, options)
+    : checkTimestamps(history, { ...options, level });
 }
 
 function expectedVerdict({ transactions, rules }: Example, floorOf?: (one: Transaction) => number): string {

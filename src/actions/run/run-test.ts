@@ -8,7 +8,7 @@ import { MAX_SEEDS } from '../../search/plans/setting.ts';
 import { entryFile, PROGRAMS } from '../../support/package-files.ts';
 import { runProcess } from '../../support/run-process.ts';
 import { MAX_DURATION_MILLIS } from '../../support/units.ts';
-import { checkOptions } from '../../support/unknown-name-error.ts';
+import { checkOptions, is, type Schema } from '../../support/options.ts';
 
 /** Options for `runTest`. They mirror the flags of `capcheck run`. */
 export interface TestOptions {
@@ -48,17 +48,17 @@ export interface TestJob extends Omit<TestOptions, 'signal'> {
   readonly resultFile: string;
 }
 
-const OPTIONS = {
-  variant: undefined,
-  live: undefined,
-  seeds: undefined,
-  faults: undefined,
-  scenario: undefined,
-  guarantee: undefined,
-  timeLimitMillis: undefined,
-  shrink: undefined,
-  out: undefined,
-  signal: undefined,
+const OPTIONS: Schema<TestOptions> = {
+  variant: is.string,
+  live: is.boolean,
+  seeds: is.listOf(is.anything),
+  faults: is.strings,
+  scenario: is.string,
+  guarantee: is.strings,
+  timeLimitMillis: is.anything,
+  shrink: is.boolean,
+  out: is.string,
+  signal: is.object,
 };
 
 /**
@@ -77,7 +77,7 @@ const OPTIONS = {
  * ```
  */
 export async function runTest(source: string | URL, options: TestOptions = {}): Promise<TestResult> {
-  checkOptions('runTest', options, OPTIONS);
+  checkOptions('runTest()', options, OPTIONS);
   const { signal, ...others } = options;
   checkValues(others);
   const folder = mkdtempSync(join(tmpdir(), 'capcheck-result-'));
@@ -97,9 +97,7 @@ export async function runTest(source: string | URL, options: TestOptions = {}): 
   }
 }
 
-function checkValues({ seeds, faults, guarantee, timeLimitMillis: millis }: TestOptions): void {
-  for (const [name, list] of Object.entries({ seeds, faults, guarantee }))
-    if (list !== undefined && !Array.isArray(list)) throw new TypeError(`runTest(): "${name}" must be a list.`);
+function checkValues({ seeds, timeLimitMillis: millis }: TestOptions): void {
   if (
     seeds &&
     !(seeds.length === 2 && isBetween(seeds[0], 0, Infinity) && isBetween(seeds[1], seeds[0], seeds[0] + MAX_SEEDS - 1))

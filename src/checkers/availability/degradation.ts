@@ -3,7 +3,7 @@
 import type { Declarations } from '../../history/declarations.ts';
 import { show } from '../../history/history-error.ts';
 import { partOf } from '../../history/text/plain-text.ts';
-import { is, type Rule } from '../../support/options.ts';
+import { is, type OptionRule } from '../../support/options.ts';
 import {
   type PairCounts,
   NO_PAIRS,
@@ -158,8 +158,8 @@ export function describeBounds(bounds: OutcomeBounds): readonly string[] {
 }
 
 /** The rule for the bounds of some operations. It refuses a bound that could never apply. */
-export function boundsRule(operations: Declarations): Rule {
-  const ruleOf = ({ access, requires, rejections = [] }: Declarations[string]): Rule => {
+export function boundsRule(operations: Declarations): OptionRule {
+  const ruleOf = ({ access, requires, rejections = [] }: Declarations[string]): OptionRule => {
     if (access === 'local') return is.recordOf(is.percent);
     const names = [...rejections, 'fallback', ...(requires === 'any-server' ? [] : ['unanswered'])];
     return is.fields(Object.fromEntries(names.map((name) => [name, is.percent])));

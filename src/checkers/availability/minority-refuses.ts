@@ -1,6 +1,7 @@
 import { classOf, declarationsOf, requiresQuorum } from '../../history/declarations.ts';
 import type { History, Invocation } from '../../history/history.ts';
 import { type Sentence, sentence } from '../../history/text/sentence.ts';
+import { checkOptions, is } from '../../support/options.ts';
 import { Cluster } from '../core/cluster/cluster.ts';
 import { disruptionsDuring } from '../core/cluster/fault-spans.ts';
 import { demandOf } from '../core/cluster/quorums.ts';
@@ -28,7 +29,9 @@ export interface MinorityRefusesOptions {
  *
  * Sound but incomplete: a link that worked at any moment of the operation counts as working throughout.
  */
-export function minorityRefuses({ leaseMargin = 0, leaseMicros = 0 }: MinorityRefusesOptions = {}): Guarantee {
+export function minorityRefuses(options: MinorityRefusesOptions = {}): Guarantee {
+  checkOptions('minorityRefuses()', options, { leaseMargin: is.nonNegative, leaseMicros: is.nonNegative });
+  const { leaseMargin = 0, leaseMicros = 0 } = options;
   const readVerdict = (history: History): Verdict => check(history, leaseMargin, leaseMicros);
   return {
     name: 'minority-refuses',

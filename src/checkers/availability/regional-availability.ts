@@ -1,5 +1,6 @@
 import type { History } from '../../history/history.ts';
 import { cite, sentence } from '../../history/text/sentence.ts';
+import { checkOptions, is } from '../../support/options.ts';
 import { affects, disruptionsDuring } from '../core/cluster/fault-spans.ts';
 import { clientOf, readTopology } from '../core/cluster/topology.ts';
 import type { Guarantee } from '../core/guarantee.ts';
@@ -11,7 +12,9 @@ import { isAnswered } from './answers.ts';
  * its region had no fault during the request or in the preceding `settleMicros`, which allows time for leader
  * elections. A partition between two regions doesn't count as a fault in either. O(operations × faults).
  */
-export function regionalAvailability({ settleMicros }: { readonly settleMicros: number }): Guarantee {
+export function regionalAvailability(options: { readonly settleMicros: number }): Guarantee {
+  checkOptions('regionalAvailability()', options, { settleMicros: is.required(is.nonNegative) });
+  const { settleMicros } = options;
   return {
     name: 'regional-availability',
     promise: 'A healthy region serves every request from its clients, whatever happens to other regions.',

@@ -1,6 +1,7 @@
 import { classOf } from '../../history/declarations.ts';
 import type { History } from '../../history/history.ts';
 import { cite, sentence } from '../../history/text/sentence.ts';
+import { checkOptions, is } from '../../support/options.ts';
 import { groupBy } from '../../support/group-by.ts';
 import { Cluster } from '../core/cluster/cluster.ts';
 import { affects, disruptionsDuring, type FaultSpan } from '../core/cluster/fault-spans.ts';
@@ -14,7 +15,9 @@ import { isAnswered } from './answers.ts';
  * server is down or misconfigured, and all voters of some region are running and reachable throughout. Other faults,
  * such as message loss, exempt a request only if they hit that region. O(operations × faults).
  */
-export function timelyEvacuation({ withinMicros }: { readonly withinMicros: number }): Guarantee {
+export function timelyEvacuation(options: { readonly withinMicros: number }): Guarantee {
+  checkOptions('timelyEvacuation()', options, { withinMicros: is.required(is.nonNegative) });
+  const { withinMicros } = options;
   return {
     name: 'timely-evacuation',
     promise: 'Clients whose zone or region has failed are served within a time limit if another region is healthy.',

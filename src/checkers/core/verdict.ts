@@ -170,7 +170,7 @@ export function overallVerdict(verdicts: readonly VerdictKind[]): VerdictKind {
 }
 
 /** Something that the user asked for: a guarantee, a CAP choice, a test or a file. */
-export interface Demand {
+export interface GuaranteeOutcome {
   readonly verdict: Verdict | VerdictKind;
   /** See `Guarantee.isRequired`. */
   readonly isRequired?: true;
@@ -182,7 +182,7 @@ export interface Demand {
  * @param isNarrowed whether the user chose other faults or fewer runs than a default search has. A demand that went
  *   unexercised then counts as ruled out, unless it is required. The caller must list it as not tested.
  */
-export function combinedVerdict(demands: readonly Demand[], isNarrowed = false): VerdictKind {
+export function combinedVerdict(demands: readonly GuaranteeOutcome[], isNarrowed = false): VerdictKind {
   const kinds = demands.map(({ verdict }) => (typeof verdict === 'string' ? verdict : verdict.verdict));
   const overall = overallVerdict(kinds);
   const isOpen = demands.some(({ isRequired }, i) => kinds[i] === 'vacuous' && (isRequired ?? !isNarrowed));
@@ -190,7 +190,7 @@ export function combinedVerdict(demands: readonly Demand[], isNarrowed = false):
 }
 
 /** The verdict on a single run, which is the narrowest search. */
-export function verdictOnRun(guarantees: readonly Demand[]): VerdictKind {
+export function verdictOnRun(guarantees: readonly GuaranteeOutcome[]): VerdictKind {
   return combinedVerdict(guarantees, true);
 }
 

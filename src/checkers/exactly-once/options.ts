@@ -1,7 +1,7 @@
 import { HistoryError, show } from '../../history/history-error.ts';
 import type { Operation } from '../../history/operation.generated.ts';
 import { isFields } from '../../history/text/values.ts';
-import { is, type Rule, type Schema } from '../../support/options.ts';
+import { is, type OptionRule, type Schema } from '../../support/options.ts';
 import type { Effects } from './effects.ts';
 
 /** Selects operations of a history, and locates the requests or effects in their values. */
@@ -78,8 +78,8 @@ export interface ExactlyOnceOptions {
   readonly words?: Effects['words'];
 }
 
-export const NAMES: Rule = is.required(is.either(is.string, is.strings));
-export const ACCESSOR: Rule = is.either(is.string, is.function);
+export const NAMES: OptionRule = is.required(is.either(is.string, is.strings));
+export const ACCESSOR: OptionRule = is.either(is.string, is.function);
 const SOURCE: Schema<EffectSource> = { f: NAMES, items: ACCESSOR, id: ACCESSOR, content: ACCESSOR, scope: ACCESSOR };
 
 export const EXACTLY_ONCE_OPTIONS: Schema<ExactlyOnceOptions> = {

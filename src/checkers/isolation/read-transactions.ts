@@ -5,7 +5,7 @@ import type { Operation } from '../../history/operation.generated.ts';
 import { doubled, ValueColumn } from '../../history/value-column.ts';
 import { initialValueOf, type InitialValues } from '../core/operations/initial-values.ts';
 import { describeUncheckedResult, hasUncheckedResult } from '../core/operations/signatures.ts';
-import { noOutcomes, whyNeverSucceeded } from '../core/untested.ts';
+import { noOutcomes, whyNeverSucceeded } from '../core/operations/outcomes-by-kind.ts';
 import {
   type MicroOperation,
   microOperations,

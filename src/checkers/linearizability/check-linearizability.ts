@@ -5,7 +5,7 @@ import { FAIL, INVOKE, OK } from '../../history/operation.ts';
 import { sentence } from '../../history/text/sentence.ts';
 import { checkOptions, is, type Schema } from '../../support/options.ts';
 import { describeUncheckedResult } from '../core/operations/signatures.ts';
-import { type KindsByOutcome, whyNeverSucceeded } from '../core/untested.ts';
+import { type KindsByOutcome, whyNeverSucceeded } from '../core/operations/outcomes-by-kind.ts';
 import type { Exercised, Verdict } from '../core/verdict.ts';
 import { namesIn } from './advice.ts';
 import { type BudgetOptions, type BudgetShare, budgetsOf, WHOLE_BUDGET } from './budgets.ts';

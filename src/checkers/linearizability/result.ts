@@ -1,4 +1,4 @@
-import type { KindsByOutcome } from '../core/untested.ts';
+import type { KindsByOutcome } from '../core/operations/outcomes-by-kind.ts';
 import type { Exercised } from '../core/verdict.ts';
 import type { ObjectOrder } from './certificate.ts';
 import type { FoundViolation } from './explain/counterexample.ts';

@@ -1,7 +1,7 @@
 import type { History } from '../../history/history.ts';
 import { HistoryError } from '../../history/history-error.ts';
 import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
-import { checkOptions, is, type Rule } from '../../support/options.ts';
+import { checkOptions, is, type OptionRule } from '../../support/options.ts';
 import { Findings, withEvidence } from '../core/findings.ts';
 import type { Guarantee, Tradeoff } from '../core/guarantee.ts';
 import { KEY_OPERATIONS } from '../core/operations/accesses.ts';
@@ -14,7 +14,7 @@ export interface StalenessOptions extends VersionOptions {
   readonly kind?: string | ((stale: StaleRead) => string);
 }
 
-export const STALENESS_BOUND: Rule = is.required(
+export const STALENESS_BOUND: OptionRule = is.required(
   is.fields({ micros: is.either(is.nonNegative, is.function), versions: is.wholeNumber }),
 );
 

@@ -1,4 +1,4 @@
-import { checkOptions } from '../../support/unknown-name-error.ts';
+import { checkOptions, is, type Schema } from '../../support/options.ts';
 import { command, type CommandOptions } from '../definition/nodes/command.ts';
 import type { LiveRole, RoleContext } from '../definition/nodes/live-role.ts';
 import { defineNode, implementationOf, type NodeDefinition } from '../definition/nodes/node-definition.ts';
@@ -22,16 +22,12 @@ type Launcher = CommandOptions &
     readonly argv: Parameters<typeof command>[0];
   };
 
-/** @param others the store's own options, as for `checkOptions` */
-export function checkStoreOptions(name: string, options: StoreOptions, others: object = {}): void {
-  checkOptions(name, options, { ...SERVER_OPTIONS, count: undefined, settings: undefined, ...others });
-  const { count = 1, settings = {} } = options;
-  if (!Number.isInteger(count) || count < 1)
-    throw new TypeError(`${name}(): count must be a positive integer, not ${JSON.stringify(count)}`);
-  const isValue = (value: unknown): boolean => typeof value === 'string' || Number.isFinite(value);
-  if (Object.prototype.toString.call(settings) !== '[object Object]' || !Object.values(settings).every(isValue))
-    throw new TypeError(`${name}(): settings must map names to strings or numbers, not ${JSON.stringify(settings)}`);
-}
+export const SINGLE_STORE_OPTIONS: Schema<Omit<StoreOptions, 'count'>> = {
+  ...SERVER_OPTIONS,
+  settings: is.recordOf(is.either(is.string, { expected: 'a number', fits: Number.isFinite })),
+};
+
+export const STORE_OPTIONS: Schema<StoreOptions> = { ...SINGLE_STORE_OPTIONS, count: is.positiveInteger };
 
 /** Defines a store that runs as a command in both runners. `name` is the name of its factory function. */
 export function commandStore(
@@ -48,8 +44,7 @@ export function commandStore(
     ...launcher
   }: Launcher,
 ): NodeDefinition {
-  if (launcher.count !== undefined) checkOptions<object>(name, options, { ...SERVER_OPTIONS, settings: undefined });
-  checkStoreOptions(name, options);
+  checkOptions<object>(`${name}()`, options, launcher.count === undefined ? STORE_OPTIONS : SINGLE_STORE_OPTIONS);
   const servers = command(argv, { cwd: 'data', count: options.count ?? 3, ...launcher });
   const node = implementationOf(servers);
   return defineNode({

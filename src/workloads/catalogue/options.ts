@@ -2,10 +2,10 @@ import { LINEARIZABILITY_OPTIONS } from '../../checkers/linearizability/check-li
 import { REENTRY_MODES } from '../../checkers/leases/lease-spec.ts';
 import { SESSION_GUARANTEES } from '../../checkers/sessions/check-session-guarantees.ts';
 import { STALENESS_BOUND } from '../../checkers/staleness/check-staleness.ts';
-import { checkOptions, is, type Rule } from '../../support/options.ts';
+import { checkOptions, is, type OptionRule } from '../../support/options.ts';
 
 /** An option has one meaning in all workloads that take it. */
-const RULES: Readonly<Record<string, Rule>> = {
+const RULES: Readonly<Record<string, OptionRule>> = {
   ...LINEARIZABILITY_OPTIONS,
   accounts: is.either(is.positiveInteger, is.listOf(is.anything)),
   allLevels: is.boolean,

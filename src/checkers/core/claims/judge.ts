@@ -1,6 +1,6 @@
 // Turns the results of a search into its verdict. Every output shows what this file decides.
 import { listText } from '../../../history/text/plain-text.ts';
-import { combinedVerdict, type Demand, type VerdictKind } from '../verdict.ts';
+import { combinedVerdict, type GuaranteeOutcome, type VerdictKind } from '../verdict.ts';
 import { checkChoice } from './choice.ts';
 import type { HistoryClaim } from './history-claim.ts';
 import type { Score } from './scorecard.ts';
@@ -16,13 +16,13 @@ export interface SearchScope {
 /** The verdict on the results of a claim's guarantees. No narrowing rules out all that a claim says about its data. */
 export function verdictOnClaim(
   claim: Pick<HistoryClaim, 'guarantees'>,
-  results: readonly (Demand & { readonly name: string })[],
+  results: readonly (GuaranteeOutcome & { readonly name: string })[],
   isNarrowed: boolean,
 ): VerdictKind {
   const properties = results.filter(({ name }) =>
     claim.guarantees.some((one) => one.name === name && one.property !== undefined),
   );
-  const ofProperties: Demand = { verdict: combinedVerdict(properties, true), isRequired: true };
+  const ofProperties: GuaranteeOutcome = { verdict: combinedVerdict(properties, true), isRequired: true };
   return combinedVerdict(properties.length === 0 ? results : [...results, ofProperties], isNarrowed);
 }
 

@@ -5,7 +5,7 @@ import { splitPair } from '../../../history/operation.ts';
 import type { Operation } from '../../../history/operation.generated.ts';
 import type { IncrementalCheck, OnlineCheck } from '../../core/online/incremental-check.ts';
 import { findInvalidValue, hasUncheckedResult, requireUniformKeys } from '../../core/operations/signatures.ts';
-import { noOutcomes } from '../../core/untested.ts';
+import { noOutcomes } from '../../core/operations/outcomes-by-kind.ts';
 import type { Exercised, Verdict, Violated } from '../../core/verdict.ts';
 import { budgetsOf } from '../budgets.ts';
 import { showsEffect, verdictOn } from '../check-linearizability.ts';

@@ -10,7 +10,7 @@ import { BROKEN_INVARIANT } from '../../../history/observations.ts';
 import { clipped, countOf } from '../../../history/text/plain-text.ts';
 import { watchAssertions } from '../../../support/assertions.ts';
 import { InvalidTestError } from '../../../support/errors.ts';
-import { checkOptions } from '../../../support/unknown-name-error.ts';
+import { checkOptions, is } from '../../../support/options.ts';
 import type { UntypedCalls } from '../../../workloads/workload.ts';
 import type { QueryResult, QueryRows } from '../nodes/node-implementation.ts';
 import type { TestGuarantee, WorkloadCalls } from '../tests/call-types.ts';
@@ -76,10 +76,8 @@ export function invariant<Calls = UntypedCalls, Setup = unknown>(
   const words = typeof name === 'string' ? name.toLowerCase().match(/[a-z0-9]+/g) : null;
   if (words === null || typeof check !== 'function')
     throw new TypeError(`invariant() takes a name and a function, as in invariant('no note is lost', ({ ok }) => …).`);
-  checkOptions('invariant', options, { sql: undefined, node: undefined, optional: undefined });
+  checkOptions('invariant()', options, { sql: is.anything, node: is.string, optional: is.strings });
   const { sql, node, optional = [] } = options;
-  if (!Array.isArray(optional) || optional.some((one) => typeof one !== 'string'))
-    throw new TypeError(`invariant "${name}": "optional" must be a list of names, such as ['deletedAt'].`);
   if (sql === undefined ? node !== undefined : typeof sql !== 'string' || sql.trim() === '')
     throw new TypeError(`invariant "${name}": "sql" must be a query.`);
   const query = sql === undefined ? undefined : { sql, ...(node !== undefined && { node }) };

@@ -1,6 +1,11 @@
-import { checkOptions } from '../../../support/unknown-name-error.ts';
+import { checkOptions, is, type Schema } from '../../../support/options.ts';
 import { writeFiles } from '../../support/folder-image.ts';
-import { graceOf, SERVER_OPTIONS, type ServerOptions, serverOptionsOf } from '../servers/server-options.ts';
+import {
+  DEFAULT_GRACE_MILLIS,
+  SERVER_OPTIONS,
+  type ServerOptions,
+  serverOptionsOf,
+} from '../servers/server-options.ts';
 import type { Argv, HostContext, ProcessCommand, RoleContext, RoleHooks, StartContext } from './live-role.ts';
 import { checkMigrations, type MigrationOptions } from './migrations.ts';
 import { defineNode, type NodeDefinition } from './node-definition.ts';
@@ -36,25 +41,27 @@ export interface CommandOptions extends RoleHooks, MigrationOptions, ServerOptio
   readonly upgrade?: Commands;
 }
 
-const OPTIONS = {
+const PORT = { expected: 'a port', fits: (port: unknown) => is.positiveInteger.fits(port) && Number(port) < 2 ** 16 };
+
+const OPTIONS: Schema<CommandOptions> = {
   ...SERVER_OPTIONS,
-  count: undefined,
-  env: undefined,
-  files: undefined,
-  cwd: undefined,
-  refusesRoot: undefined,
-  aliases: undefined,
-  requires: undefined,
-  diskMebibytes: undefined,
-  graceMillis: undefined,
-  upgrade: undefined,
-  prepare: undefined,
-  ready: undefined,
-  afterReady: undefined,
-  leader: undefined,
-  promote: undefined,
-  fixedPorts: undefined,
-  migrate: undefined,
+  count: is.positiveInteger,
+  env: is.either(is.object, is.function),
+  files: is.either(is.object, is.function),
+  cwd: is.anything,
+  refusesRoot: is.boolean,
+  aliases: is.strings,
+  requires: is.anything,
+  diskMebibytes: is.positiveInteger,
+  graceMillis: is.positiveInteger,
+  upgrade: is.anything,
+  prepare: is.function,
+  ready: is.function,
+  afterReady: is.function,
+  leader: is.function,
+  promote: is.function,
+  fixedPorts: is.listOf(PORT),
+  migrate: is.anything,
 };
 
 /**
@@ -77,14 +84,14 @@ const OPTIONS = {
  * ```
  */
 export function command(argv: Commands, options: CommandOptions = {}): NodeDefinition {
-  checkOptions('command', options, OPTIONS);
+  checkOptions('command()', options, OPTIONS);
   const {
     count = 1,
     env = {},
     files,
     cwd = 'test',
     refusesRoot = false,
-    graceMillis,
+    graceMillis = DEFAULT_GRACE_MILLIS,
     upgrade,
     aliases,
     migrate = [],
@@ -94,12 +101,6 @@ export function command(argv: Commands, options: CommandOptions = {}): NodeDefin
   const versions = [argv, upgrade ?? argv];
   if (versions.some((one) => typeof one !== 'function' && !(Array.isArray(one) && one.length > 0)))
     throw new TypeError(`command() takes a program and its arguments as a list, such as ['python3', 'server.py'].`);
-  for (const [name, value] of Object.entries({ count, diskMebibytes: hooks.diskMebibytes ?? 1 }))
-    if (!Number.isInteger(value) || value < 1)
-      throw new RangeError(`command(): ${name} must be a positive integer, not ${value}`);
-  const { fixedPorts = [] } = hooks;
-  if (!Array.isArray(fixedPorts) || !fixedPorts.every((port) => Number.isInteger(port) && port > 0 && port < 2 ** 16))
-    throw new TypeError(`command(): fixedPorts must be a list such as [8000], not ${JSON.stringify(fixedPorts)}`);
   checkMigrations('command()', migrate);
   checkRequirements('command()', hooks.requires ?? []);
   const commandsOf = (lists: readonly Argv[], context: StartContext): readonly ProcessCommand[] => {
@@ -113,7 +114,7 @@ export function command(argv: Commands, options: CommandOptions = {}): NodeDefin
     count,
     configuration: [env, files, ...versions, ...migrate].map(describeSetting),
     ...(aliases && { aliases }),
-    graceMillis: graceOf('command()', graceMillis),
+    graceMillis,
     ...(upgrade !== undefined && { upgrade: typeof upgrade === 'function' ? 'the second command' : upgrade.join(' ') }),
     live: {
       ...hooks,

@@ -1,13 +1,12 @@
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { entryFile } from '../../../support/package-files.ts';
-import { checkOptions } from '../../../support/unknown-name-error.ts';
+import { checkOptions } from '../../../support/options.ts';
 import { SERVICE_PROGRAMS } from '../../support/programs.ts';
 import { Refused } from '../clients/client-errors.ts';
-import { SERVER_OPTIONS } from '../servers/server-options.ts';
 import { functionNameOf } from '../tests/call-types.ts';
 import { InvalidResultError } from '../tests/service-error.ts';
 import type { ClientContext, ClientFunctions } from '../tests/test-definition.ts';
-import { type NodeOptions, nodeProcess } from './node.ts';
+import { type NodeOptions, nodeProcess, PROCESS_OPTIONS } from './node.ts';
 import { defineNode, type LibraryNode } from './node-definition.ts';
 
 const PORT = 7411;
@@ -36,16 +35,7 @@ export function library<Exports extends object = object>(
   module: string,
   options: Omit<NodeOptions, 'args' | 'cwd' | 'aliases'> = {},
 ): LibraryNode<NoInfer<Exports>> {
-  checkOptions('library', options, {
-    ...SERVER_OPTIONS,
-    count: undefined,
-    env: undefined,
-    graceMillis: undefined,
-    upgrade: undefined,
-    replace: undefined,
-    maxSteps: undefined,
-    migrate: undefined,
-  });
+  checkOptions('library()', options, PROCESS_OPTIONS);
   const server = fileURLToPath(entryFile(SERVICE_PROGRAMS.libraryServer));
   const launch = (file: string) => ({ entry: server, args: [pathToFileURL(file).href, String(PORT)] });
   return defineNode({ ...nodeProcess('library', module, options, launch), isLibrary: true });

@@ -1,4 +1,4 @@
-import { checkOptions } from '../../../support/unknown-name-error.ts';
+import { checkOptions, is } from '../../../support/options.ts';
 import { defineNode, type NodeDefinition } from './node-definition.ts';
 
 /** @experimental */
@@ -30,11 +30,15 @@ export interface MaelstromNodeOptions {
  * ```
  */
 export function maelstromNode(path: string, options: MaelstromNodeOptions = {}): NodeDefinition {
-  checkOptions('maelstromNode', options, { count: undefined, ids: undefined, args: undefined });
+  checkOptions('maelstromNode()', options, {
+    count: is.positiveInteger,
+    ids: is.strings,
+    args: is.listOf(is.anything),
+  });
   const { ids, count = ids?.length ?? 1, args = [] } = options;
   if (typeof path !== 'string')
     throw new TypeError(`maelstromNode() expects a path, as in maelstromNode('python3', { args: ['node.py'] }).`);
-  if (!Number.isInteger(count) || count < 1) throw new TypeError(`"count" must be a positive integer, not ${count}.`);
+  if (count === 0) throw new TypeError('"ids" of maelstromNode() is empty.');
   if (ids !== undefined && ids.length !== count)
     throw new TypeError(`"count" is ${count}, but there are ${ids.length} ids.`);
   return defineNode({ program: { path, args }, count, ...(ids && { ids }) });

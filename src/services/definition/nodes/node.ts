@@ -3,13 +3,18 @@ import { isBuiltin } from 'node:module';
 import { join, resolve } from 'node:path';
 import { entryFile } from '../../../support/package-files.ts';
 import { MICROS_PER_MILLI } from '../../../support/units.ts';
-import { checkOptions } from '../../../support/unknown-name-error.ts';
+import { checkOptions, is, type Schema } from '../../../support/options.ts';
 import { isTypeScript } from '../../support/modules/project.ts';
 import { usesProjectCompiler } from '../../support/modules/project-compiler.ts';
 import { isPath, type Loader, resolveModule } from '../../support/modules/resolve.ts';
 import { nodeArgv } from '../../support/processes.ts';
 import { SERVICE_PROGRAMS } from '../../support/programs.ts';
-import { graceOf, SERVER_OPTIONS, type ServerOptions, serverOptionsOf } from '../servers/server-options.ts';
+import {
+  DEFAULT_GRACE_MILLIS,
+  SERVER_OPTIONS,
+  type ServerOptions,
+  serverOptionsOf,
+} from '../servers/server-options.ts';
 import { ServiceError } from '../tests/service-error.ts';
 import type { StartContext } from './live-role.ts';
 import { checkMigrations, type MigrationOptions } from './migrations.ts';
@@ -51,6 +56,18 @@ export interface NodeOptions extends MigrationOptions, ServerOptions {
   readonly maxSteps?: number;
 }
 
+/** The options that `node` and `library` share. */
+export const PROCESS_OPTIONS: Schema<Omit<NodeOptions, 'args' | 'cwd' | 'aliases'>> = {
+  ...SERVER_OPTIONS,
+  count: is.positiveInteger,
+  env: is.object,
+  graceMillis: is.positiveInteger,
+  upgrade: is.string,
+  replace: is.recordOf(is.string),
+  maxSteps: is.positiveInteger,
+  migrate: is.anything,
+};
+
 /**
  * Defines a node that runs an unmodified Node program. If the program exits, it restarts half a second later, and the
  * run fails unless the exit was expected.
@@ -67,18 +84,11 @@ export interface NodeOptions extends MigrationOptions, ServerOptions {
  * ```
  */
 export function node(entry: string, options: NodeOptions = {}): NodeDefinition {
-  checkOptions('node', options, {
-    ...SERVER_OPTIONS,
-    count: undefined,
-    env: undefined,
-    cwd: undefined,
-    args: undefined,
-    graceMillis: undefined,
-    upgrade: undefined,
-    aliases: undefined,
-    replace: undefined,
-    maxSteps: undefined,
-    migrate: undefined,
+  checkOptions('node()', options, {
+    ...PROCESS_OPTIONS,
+    cwd: is.anything,
+    args: is.listOf(is.anything),
+    aliases: is.strings,
   });
   const { args = [] } = options;
   return defineNode(nodeProcess('node', entry, options, (file) => ({ entry: file, args })));
@@ -94,18 +104,7 @@ export function nodeProcess(
   const { count = 1, env = {}, cwd = 'test', upgrade, aliases, replace = {}, maxSteps, migrate = [] } = options;
   checkMigrations(`${callee}("${entry}")`, migrate);
   checkWorkingFolder(`${callee}("${entry}")`, cwd, ['test']);
-  const graceMillis = graceOf(`${callee}("${entry}")`, options.graceMillis);
-  if (upgrade !== undefined && typeof upgrade !== 'string')
-    throw new TypeError(`${callee}("${entry}"): upgrade must be the path of a main module, such as './v2/server.js'`);
-  for (const [name, value = 1] of Object.entries({ count, maxSteps }))
-    if (!Number.isInteger(value) || value < 1)
-      throw new RangeError(`${callee}("${entry}"): ${name} must be a positive integer, not ${value}`);
-  if (
-    typeof replace !== 'object' ||
-    Array.isArray(replace) ||
-    Object.values(replace).some((to) => typeof to !== 'string')
-  )
-    throw new TypeError(`${callee}("${entry}"): replace must map modules to modules, as in { bcrypt: 'bcryptjs' }`);
+  const { graceMillis = DEFAULT_GRACE_MILLIS } = options;
   const replaced = Object.keys(replace);
   /** Finds the main modules of versions 1 and 2. Both are checked up front, since a run may never upgrade. */
   const find = (directory: string, who: string): readonly string[] =>

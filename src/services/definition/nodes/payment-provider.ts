@@ -1,6 +1,6 @@
 import { fileURLToPath } from 'node:url';
 import { entryFile } from '../../../support/package-files.ts';
-import { checkOptions } from '../../../support/unknown-name-error.ts';
+import { checkOptions, is } from '../../../support/options.ts';
 import { SERVICE_PROGRAMS } from '../../support/programs.ts';
 import { http } from '../clients/http/http.ts';
 import { node } from './node.ts';
@@ -29,7 +29,7 @@ export interface PaymentProviderOptions {
  * ```
  */
 export function paymentProvider(options: PaymentProviderOptions = {}): NodeDefinition {
-  checkOptions('paymentProvider', options, { aliases: undefined });
+  checkOptions('paymentProvider()', options, { aliases: is.strings });
   const { aliases = ['api.stripe.com'] } = options;
   const server = node(fileURLToPath(entryFile(SERVICE_PROGRAMS.paymentProvider)), { aliases });
   return defineNode({ ...implementationOf(server), isVolatile: true, save });

@@ -1,8 +1,9 @@
 import { posix } from 'node:path';
 import { types } from 'node:util';
+import { is, type Schema } from '../../../support/options.ts';
 import { checkOptionNames } from '../../../support/unknown-name-error.ts';
 
-const DEFAULT_GRACE_MILLIS = 5_000;
+export const DEFAULT_GRACE_MILLIS = 5_000;
 
 /** Describes an intentional process exit. An exit must match every field that is set. */
 export interface ExpectedExit {
@@ -27,9 +28,9 @@ export interface ServerOptions {
 }
 
 /** For `checkOptions`. */
-export const SERVER_OPTIONS: Readonly<Record<keyof ServerOptions, undefined>> = {
-  expectedExits: undefined,
-  logFiles: undefined,
+export const SERVER_OPTIONS: Schema<ServerOptions> = {
+  expectedExits: is.anything,
+  logFiles: is.anything,
 };
 
 /** Validates and picks the shared options. @throws TypeError or UnknownNameError */
@@ -58,15 +59,4 @@ export function serverOptionsOf(subject: string, options: ServerOptions): Requir
 /** A copy without the `g` and `y` flags, which would make each match depend on the previous one. */
 export function stateless({ source, flags }: RegExp): RegExp {
   return new RegExp(source, flags.replaceAll(/[gy]/g, ''));
-}
-
-/**
- * The option `graceMillis` of a node, or its default.
- *
- * @param who the call that has the option, for the message
- * @throws RangeError if it is not a positive integer
- */
-export function graceOf(who: string, graceMillis: number = DEFAULT_GRACE_MILLIS): number {
-  if (Number.isSafeInteger(graceMillis) && graceMillis > 0) return graceMillis;
-  throw new RangeError(`${who}: graceMillis must be a positive integer, not ${graceMillis}`);
 }

@@ -8,7 +8,7 @@ import { separate } from '../../../nemesis/faults/partition.ts';
 import type { Grudge, PartitionShape } from '../../../nemesis/partition-shapes.ts';
 import type { DamageKind } from '../../../simulation/disk-files.ts';
 import type { Random } from '../../../workloads/random.ts';
-import { graceOf } from '../../definition/servers/server-options.ts';
+import { DEFAULT_GRACE_MILLIS } from '../../definition/servers/server-options.ts';
 import { endWithThisProcess } from '../../support/processes.ts';
 import type { LiveKind } from '../doctor.ts';
 import { type LiveCluster, NotReadyError } from './cluster.ts';
@@ -179,7 +179,7 @@ function interceptSyncs({ pids }: RunningHost, how: string): Heal {
 /** As in the simulation, the history records a kill after the grace period as a crash. */
 function shutDown({ cluster, journal, id }: Injection, host: RunningHost): (downMillis?: number) => Promise<void> {
   const value = { fault: id, targets: [host.name] };
-  const down = host.shutDown(graceOf(host.role, cluster.test.nodes[host.role]!.graceMillis)).then((isKilled) => {
+  const down = host.shutDown(cluster.test.nodes[host.role]!.graceMillis ?? DEFAULT_GRACE_MILLIS).then((isKilled) => {
     if (isKilled) journal.observe('nemesis', 'start-crash', value);
     return isKilled;
   });

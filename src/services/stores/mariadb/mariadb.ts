@@ -1,11 +1,11 @@
 import { cpSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { checkOptions } from '../../../support/unknown-name-error.ts';
+import { checkOptions, is } from '../../../support/options.ts';
 import type { Argv, LiveHost, Requirement, RoleContext } from '../../definition/nodes/live-role.ts';
 import { defineNode, implementationOf, type NodeDefinition } from '../../definition/nodes/node-definition.ts';
-import { SERVER_OPTIONS, serverOptionsOf } from '../../definition/servers/server-options.ts';
+import { serverOptionsOf } from '../../definition/servers/server-options.ts';
 import { runProgram } from '../../support/processes.ts';
-import { commandStore, formatFlags, type StoreOptions } from '../command-store.ts';
+import { commandStore, formatFlags, SINGLE_STORE_OPTIONS, type StoreOptions } from '../command-store.ts';
 import { runningStore, type UrlOption } from '../gateway/node.ts';
 import { hashSqlFiles, readSqlFiles } from '../sql/files.ts';
 import { query } from './connection.ts';
@@ -76,7 +76,11 @@ export interface MariadbOptions extends Omit<StoreOptions, 'count'>, UrlOption {
  * ```
  */
 export function mariadb(options: MariadbOptions = {}): NodeDefinition {
-  checkOptions('mariadb', options, { ...SERVER_OPTIONS, settings: undefined, schema: undefined, url: undefined });
+  checkOptions('mariadb()', options, {
+    ...SINGLE_STORE_OPTIONS,
+    schema: is.either(is.string, is.strings),
+    url: is.anything,
+  });
   const { schema = [], settings = {} } = options;
   if (options.url !== undefined) {
     const afterReady = ({ hosts, directory }: RoleContext): Promise<void> =>

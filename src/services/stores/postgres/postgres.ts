@@ -1,10 +1,11 @@
+import { checkOptions, is } from '../../../support/options.ts';
 import { DatabaseError } from 'pg-protocol';
 import { defineNode, type NodeDefinition } from '../../definition/nodes/node-definition.ts';
 import type { BootedStore, Machine, NodeImplementation } from '../../definition/nodes/node-implementation.ts';
 import { serverOptionsOf } from '../../definition/servers/server-options.ts';
 import { ServiceError } from '../../definition/tests/service-error.ts';
 import { handlerFor, type Peer } from '../../hosts/tcp/session.ts';
-import { checkStoreOptions, needsCommand, type StoreOptions } from '../command-store.ts';
+import { needsCommand, STORE_OPTIONS, type StoreOptions } from '../command-store.ts';
 import { runningStore, type UrlOption } from '../gateway/node.ts';
 import { ENGINES, usesServer } from '../simulated/engines.ts';
 import { SessionTable } from '../simulated/session-table.ts';
@@ -78,15 +79,14 @@ export interface PostgresOptions extends StoreOptions, UrlOption {
  * ```
  */
 export function postgres(options: PostgresOptions = {}): NodeDefinition {
-  checkStoreOptions('postgres', options, {
-    schema: undefined,
-    engine: ENGINES,
-    keepMigrated: undefined,
-    url: undefined,
+  checkOptions('postgres()', options, {
+    ...STORE_OPTIONS,
+    schema: is.either(is.string, is.strings),
+    engine: is.oneOf(ENGINES),
+    keepMigrated: is.boolean,
+    url: is.anything,
   });
   const { keepMigrated = true } = options;
-  if (typeof keepMigrated !== 'boolean')
-    throw new TypeError(`postgres(): keepMigrated must be true or false, not ${JSON.stringify(keepMigrated)}`);
   const schema = [options.schema ?? []].flat();
   const access = { query: queryPostgres, protocol: postgresProtocol, save: saveTables };
   if (options.url !== undefined)

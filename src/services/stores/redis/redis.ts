@@ -1,10 +1,11 @@
+import { checkOptions, is } from '../../../support/options.ts';
 import { defineNode, type NodeDefinition } from '../../definition/nodes/node-definition.ts';
 import type { BootedStore, Machine } from '../../definition/nodes/node-implementation.ts';
 import type { Snapshot } from '../../definition/nodes/snapshot.ts';
 import { serverOptionsOf } from '../../definition/servers/server-options.ts';
 import { NotSimulatedError } from '../../definition/tests/service-error.ts';
 import { handlerFor } from '../../hosts/tcp/session.ts';
-import { checkStoreOptions, needsCommand, type StoreOptions } from '../command-store.ts';
+import { needsCommand, STORE_OPTIONS, type StoreOptions } from '../command-store.ts';
 import { runningStore, type UrlOption } from '../gateway/node.ts';
 import { ENGINES, usesServer } from '../simulated/engines.ts';
 import { SessionTable } from '../simulated/session-table.ts';
@@ -64,12 +65,13 @@ export interface RedisOptions extends StoreOptions, UrlOption {
  * ```
  */
 export function redis(options: RedisOptions = {}): NodeDefinition {
-  checkStoreOptions('redis', options, {
-    engine: ENGINES,
-    password: undefined,
-    persistence: ['none', 'everysec', 'always'],
-    replica: undefined,
-    url: undefined,
+  checkOptions('redis()', options, {
+    ...STORE_OPTIONS,
+    engine: is.oneOf(ENGINES),
+    password: is.string,
+    persistence: is.oneOf(['none', 'everysec', 'always']),
+    replica: is.anything,
+    url: is.anything,
   });
   if (options.url !== undefined)
     return runningStore(URL_FORM, options, {

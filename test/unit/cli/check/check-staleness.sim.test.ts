@@ -52,7 +52,7 @@ test.each([
   ['back from a write of unknown outcome', 1, [...write(1), ...write(2, 'info'), ...reads(2, 1)]],
   ['to and fro between overlapping writes', 1, ['1 invoke write 2', ...write(1), '1 ok write 2', ...reads(1, 2, 1)]],
   ['back after a timeout', 1, [...write(1), ...reads(1), '0 invoke read', '0 info read', ...reads(null)]],
-  ['without a write of unknown outcome', 0, [...write(1), ...write(2, 'info'), ...reads(1)]],
+  ['without a write of unknown outcome', 0, [...write(1), ...write(2, 'info'), ...reads(1, 1)]],
 ])('reads %s exit with %i', async (_, code, lines) => {
   for (const flags of [SESSIONS, ['--max-staleness', '0']])
     expect(await checkContent('h.jsonl', linesOf(...lines), ...flags)).toMatchObject({ code });
@@ -91,7 +91,7 @@ test.each([
 });
 
 test('a miss is stale unless the store is a cache', async () => {
-  const content = linesOf(...write(1), ...reads(1, null));
+  const content = linesOf(...write(1), ...reads(1, 1, null));
   for (const flags of [SESSIONS, ['--max-staleness', '0']]) {
     expect(await checkContent('h.jsonl', content, ...flags)).toMatchObject({ code: 1 });
     expect(await checkContent('h.jsonl', content, ...flags, '--cache')).toMatchObject({ code: 0 });

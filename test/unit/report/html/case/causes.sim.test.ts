@@ -50,8 +50,8 @@ test('evcache: a deletion is told from a missing entry, which is allowed', () =>
   expect(story).not.toContain('caches nothing');
 });
 
-test('geo: a server without quarters lists no drivers', () => {
-  expect(storyOf('geo/dual-write')).toContain('lists no drivers.');
+test('geo: the story ends with the entry that outlived its sign-off', () => {
+  expect(storyOf('geo/dual-write')).toMatch(/sign-off of d6 .* lists d6 at version 7/);
 });
 
 test('an outage of a majority cites the event after which the faults were stable, in one step', () => {
