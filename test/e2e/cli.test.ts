@@ -41,6 +41,22 @@ describe('capcheck run', () => {
     expect(await runCliIn(temporaryFolder(), [...args, '--guarantee', 'liveness'])).toMatchObject({ code: 0 });
   });
 
+  test('what a narrowed search rules out is listed everywhere, and not claimed', async () => {
+    const cwd = temporaryFolder();
+    const args = ['run', 'synod', '--seeds', '1..5', '--faults', 'none', '--workers', '1'];
+    const reporters = ['console', 'json=out.json', 'junit=out.xml'].flatMap((one) => ['--reporter', one]);
+    const { code, out } = await runCliIn(cwd, [...args, ...reporters, '--out', 'reports']);
+    const read = (file: string) => readFileSync(join(cwd, file), 'utf8');
+    expect(code).toBe(0);
+    expect(out).toMatch(/^synod: holds .*not tested: minority-refuses/m);
+    expect(out).not.toContain('(CP)');
+    expect(JSON.parse(read('out.json'))).toMatchObject({
+      tests: [{ notTested: ['minority-refuses', 'majority-serves'] }],
+    });
+    expect(read('out.xml')).toMatch(/name="minority-refuses".*\s*<skipped /);
+    expect(read('reports/index.html')).toContain('Not tested: minority-refuses, majority-serves');
+  });
+
   test('a bug is caught: exit 1, a case file, and a line that reproduces it', async () => {
     const cwd = temporaryFolder();
     const { code, out } = await runCliIn(cwd, ['run', ...FAILING, '--out', 'found']);

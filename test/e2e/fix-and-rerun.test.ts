@@ -88,6 +88,14 @@ test('renaming the guarantee is no fix', async () => {
   expect(statuses()).toEqual(['not seen again']);
 });
 
+test('a server that stops answering is no fix', async () => {
+  const { edit, capcheck, statuses } = project(BUGGY);
+  const replay = commandIn((await capcheck(SEARCH)).out);
+  edit(CORRECT.replace('this.#host.serve(request, this.next());', 'void request;'));
+  expect((await capcheck(replay)).code).not.toBe(0);
+  expect(statuses()).not.toContain('fixed');
+});
+
 test('the overview follows a failure until it is fixed, and does not trust a search that misses it', async () => {
   const { edit, capcheck, index, statuses, rowOf } = project(BUGGY);
   await capcheck(SEARCH);

@@ -71,7 +71,7 @@ export function writeOrder(history: History, { clockErrorMicros, timestamps }: W
   }
   const bound = clockErrorMicros ?? knownClockError(history);
   if (bound === undefined) {
-    const advice = `Only wrong clocks can explain that. State how much two clocks may differ, as in --clock-error 0 (\`clockErrorMicros: 0\`). ${ADVICE_ON_COUNTERS}`;
+    const advice = `Only wrong clocks can explain that. State how much two of the store's clocks may differ (\`clockErrorMicros\`), as in --clock-error 100ms; a single clock has --clock-error 0. ${ADVICE_ON_COUNTERS}`;
     return { expected: byClocks(0), certain: byClocks(Infinity), advice, assumed };
   }
   const expected = byClocks(bound);

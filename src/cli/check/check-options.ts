@@ -30,6 +30,7 @@ const OPTION_OF_FLAG: Readonly<Partial<Record<keyof CheckFlags, keyof WorkloadOp
   trustHints: 'trustHints',
   isolation: 'isolation',
   allLevels: 'allLevels',
+  allowStaleFinalReads: 'allowStaleFinalReads',
   assume: 'assume',
   maxStaleness: 'maxStaleness',
   cache: 'cache',

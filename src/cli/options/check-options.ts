@@ -24,6 +24,7 @@ export interface CheckFlags {
   readonly visualize: string;
   readonly isolation: string;
   readonly allLevels: boolean;
+  readonly allowStaleFinalReads: boolean;
   readonly assume: readonly string[];
   readonly maxStaleness: NonNullable<WorkloadOptions['maxStaleness']>;
   readonly cache: boolean;
@@ -111,6 +112,10 @@ export const CHECK_OPTIONS: Table<CheckFlags> = {
   allLevels: toggle(
     '--all-levels',
     'with --isolation: also find the strongest levels that hold and the weakest that are refuted',
+  ),
+  allowStaleFinalReads: toggle(
+    '--allow-stale-final-reads',
+    'with --isolation: reads that are marked final? may be as stale as the level allows',
   ),
   assume: repeated(
     text(

@@ -47,6 +47,13 @@ describe('final reads of transactions', () => {
   const level = '--isolation serializable';
   testCases([
     ['lack an append', level, calls(...appends, read(' final', '[1]')), VIOLATED, /append of 2 to key x .* lost/],
+    [
+      'may be declared stale',
+      `${level} --allow-stale-final-reads`,
+      calls(...appends, read(' final', '[1]')),
+      HOLDS,
+      'holds',
+    ],
     ['have every append', level, calls(...appends, read('', '[1]'), read(' final', '[1,2]')), HOLDS, 'holds'],
     ['are only those that are marked', level, calls(...appends, read('', '[1]')), HOLDS, 'warning: '],
     [

@@ -95,7 +95,7 @@ test.for([
 
 test('a command() is checked', () => {
   expect(() => command('python3 server.py' as never)).toThrow('as a list');
-  expect(() => command(['a'], { count: 0 })).toThrow('count must be a positive integer');
+  expect(() => command(['a'], { count: 0 })).toThrow('"count" of command() must be a positive integer');
   expect(() => command(['a'], { disk: 1 } as never)).toThrow('unknown option of command() "disk"');
 });
 

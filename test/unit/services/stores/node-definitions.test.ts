@@ -20,7 +20,7 @@ describe.each(Object.entries({ ...COMMANDS, postgres, redis }))('%s()', (name, d
     expect(() => define({ setings: {} } as never)).toThrow(`unknown option of ${name}() "setings"`);
     for (const count of [0, 3.5, '3']) expect(() => define({ count } as never)).toThrow(/count/);
     for (const settings of [['--flag'], 'a=1', null, { a: true }, { a: undefined }])
-      expect(() => define({ settings } as never)).toThrow(`${name}(): settings must map names to strings or numbers`);
+      expect(() => define({ settings } as never)).toThrow(new RegExp(`^"settings(.a)?" of ${name}`));
   });
 });
 

@@ -44,7 +44,7 @@ test('an upgrade that is never deployed is refused or named', () => {
 });
 
 test('invalid options of a shutdown are refused', () => {
-  expect(() => node('a.js', { graceMillis: 0 })).toThrow(/node\("a.js"\): graceMillis must be a positive integer/);
-  expect(() => command(['a'], { graceMillis: 0.5 })).toThrow(/graceMillis must be a positive integer/);
+  expect(() => node('a.js', { graceMillis: 0 })).toThrow('"graceMillis" of node() must be a positive integer');
+  expect(() => command(['a'], { graceMillis: 0.5 })).toThrow('"graceMillis" of command() must be a positive integer');
   expect(() => command(['a'], { upgrade: [] })).toThrow(/as a list/);
 });
