@@ -1,7 +1,7 @@
 import { HistoryError, show } from '../../history/history-error.ts';
 import type { Operation } from '../../history/operation.generated.ts';
 import { isFields } from '../../history/text/values.ts';
-import { is, type Rule, type Schema } from '../../support/options.ts';
+import { is, type OptionRule, type Schema } from '../../support/options.ts';
 import type { Effects } from './effects.ts';
 
 /** Selects operations of a history, and locates the requests or effects in their values. */
@@ -70,7 +70,7 @@ export interface ExactlyOnceOptions {
   /** Counts duplicates instead of reporting them as anomalies. Default: false. */
   readonly atLeastOnce?: boolean;
   /**
-   * Makes a search vacuous unless some request was repeated: by a second operation, or as an observation named
+   * Makes the verdict vacuous unless some request was repeated: by a second operation, or as an observation named
    * `repeated-request` says, whose value is the request. Default: false.
    */
   readonly requireRepeat?: boolean;
@@ -78,8 +78,8 @@ export interface ExactlyOnceOptions {
   readonly words?: Effects['words'];
 }
 
-export const NAMES: Rule = is.required(is.either(is.string, is.strings));
-export const ACCESSOR: Rule = is.either(is.string, is.function);
+export const NAMES: OptionRule = is.required(is.either(is.string, is.strings));
+export const ACCESSOR: OptionRule = is.either(is.string, is.function);
 const SOURCE: Schema<EffectSource> = { f: NAMES, items: ACCESSOR, id: ACCESSOR, content: ACCESSOR, scope: ACCESSOR };
 
 export const EXACTLY_ONCE_OPTIONS: Schema<ExactlyOnceOptions> = {
