@@ -82,27 +82,29 @@ export interface DefiniteFailure {
   matches(error: Fields, className: string, message: string): boolean;
 }
 
-/** Redis sends these errors before it executes a command. */
+/** Redis sends these errors instead of executing a command (`processCommand` and `rejectCommand` in its server.c). */
 const REDIS_REJECTIONS = /^(READONLY|LOADING|MASTERDOWN|CLUSTERDOWN|NOREPLICAS|OOM|MISCONF|EXECABORT|NOAUTH|NOPERM)\b/;
 
 /**
- * SQLSTATE codes of PostgreSQL for a transaction that was rolled back or never started: serialization failure, deadlock,
- * unique and exclusion violations, cancelled statement, read-only transaction, and a server that accepts no connections.
- * 57P01 (terminated connection) is not among them: it can arrive between a commit and its acknowledgement.
+ * Redis rolls nothing back, so an error proves nothing if other commands have run: those of a script, those after a
+ * refused MULTI, and those next to a command that EXEC refuses (`execCommand` in multi.c).
  */
-const POSTGRES_ROLLBACKS: ReadonlySet<unknown> = new Set([
-  '40001',
-  '40P01',
-  '23505',
-  '23P01',
-  '57014',
-  '25006',
-  '57P03',
-]);
+const REDIS_PARTIAL = /@user_(script|function)|'multi' command|ACLs rules changed/;
 
 /**
- * The errors that abort a DuckDB transaction. They are matched by message, because DuckDB's client provides nothing
- * else.
+ * SQLSTATE codes of PostgreSQL for a transaction that was rolled back or never started: serialization failure, deadlock,
+ * unique and exclusion violations (its manual, "Serialization Failure Handling"), a write in a read-only transaction, and
+ * a server that accepts no connections. 57014 (cancelled) and 57P01 (terminated) are not among them: they can arrive
+ * between a commit and its acknowledgement (`errfinish` in elog.c checks for interrupts after each log message).
+ */
+const POSTGRES_ROLLBACKS: ReadonlySet<unknown> = new Set(['40001', '40P01', '23505', '23P01', '25006', '57P03']);
+
+/** A `where` that names only a row. Any other may name a procedure, which can commit before it fails. */
+const POSTGRES_ROW_CONTEXT = /^((while|COPY) .*)?$/;
+
+/**
+ * The errors that abort a DuckDB transaction (`Exception::InvalidatesTransaction` and `TransactionContext::Commit`). They
+ * are matched by message, because DuckDB's client provides nothing else.
  */
 const DUCKDB_ROLLBACKS =
   /^(TransactionContext Error: (Conflict on |Failed to commit: PRIMARY KEY or UNIQUE)|Constraint Error: Duplicate key)/;
@@ -113,31 +115,35 @@ const DUCKDB_ROLLBACKS =
  */
 export const DEFINITE_FAILURES: readonly DefiniteFailure[] = [
   {
+    // A socket holds back its writes until it is connected (`_writeGeneric` in Node's net.js).
     library: 'node:net, and clients that pass on its errors',
     error: 'the connection was never established (`syscall` is `connect`)',
     matches: ({ syscall }, className) => className === 'Error' && syscall === 'connect',
   },
   {
+    // `onConnectTimeout` in its core/util.js destroys a socket that no request has been given to.
     library: 'undici',
     error: 'the connection was not established in time (`UND_ERR_CONNECT_TIMEOUT`)',
     matches: ({ code }) => code === 'UND_ERR_CONNECT_TIMEOUT',
   },
   {
-    library: 'ioredis 6.2.0, redis 6.4.0',
-    error: 'the server rejected a command other than a script: READONLY, LOADING, NOREPLICAS, OOM, EXECABORT …',
-    matches: (error, className, message) =>
-      /^(ReplyError|SimpleError|ErrorReply)$/.test(className) &&
-      REDIS_REJECTIONS.test(message) &&
-      !isFromScript(error, message),
-  },
-  {
-    // node-redis errors don't include the command, and a script could return this same error after a write.
+    // Commands check the types of their keys before they write (`checkType` in Redis's object.c).
     library: 'ioredis 6.2.0',
-    error: 'WRONGTYPE of a command other than a script',
+    error: 'the server rejected a command other than a script: READONLY, LOADING, OOM, EXECABORT, WRONGTYPE …',
     matches: (error, className, message) =>
-      className === 'ReplyError' && message.startsWith('WRONGTYPE') && !isFromScript(error, message),
+      className === 'ReplyError' &&
+      (REDIS_REJECTIONS.test(message) || message.startsWith('WRONGTYPE')) &&
+      isWholeRequest(error),
   },
   {
+    // node-redis errors don't include the command, and a script or EXEC can return WRONGTYPE after a write.
+    library: 'redis 6.4.0',
+    error: 'the same, except for WRONGTYPE',
+    matches: (_error, className, message) =>
+      /^(SimpleError|ErrorReply)$/.test(className) && REDIS_REJECTIONS.test(message) && !REDIS_PARTIAL.test(message),
+  },
+  {
+    // `#timeoutError` in its commands-queue.js; `sendCommand` and `_executeMulti` in its client/index.js.
     library: 'redis 6.4.0',
     error: '`TimeoutError` of a command that was still waiting to be sent, `ClientOfflineError`, `WatchError`',
     matches: (_error, className, message) =>
@@ -146,26 +152,32 @@ export const DEFINITE_FAILURES: readonly DefiniteFailure[] = [
       className === 'WatchError',
   },
   {
+    // `connect` in pg-pool removes the caller from its queue.
     library: 'pg 8.23.1',
     error: 'the pool had no connection in time',
     matches: (_error, _className, message) => message === 'timeout exceeded when trying to connect',
   },
   {
     library: 'pg 8.23.1, postgres 4.3.0',
-    error: 'the server rolled the transaction back (SQLSTATE 40001, 40P01, 23505, 57014 …)',
-    matches: ({ code, severity }) => severity !== undefined && POSTGRES_ROLLBACKS.has(code),
+    error: 'the server rolled the transaction back (SQLSTATE 40001, 40P01, 23505 …), outside a routine',
+    matches: ({ code, severity, where = '' }) =>
+      severity !== undefined && POSTGRES_ROLLBACKS.has(code) && POSTGRES_ROW_CONTEXT.test(String(where)),
   },
   {
+    // Its README, under "QUEUE_TIMEOUT", says that the query was never sent.
     library: 'postgres 4.3.0',
     error: '`QUEUE_TIMEOUT`',
     matches: ({ code }) => code === 'QUEUE_TIMEOUT',
   },
   {
+    // MDEV-35235: InnoDB rolls the transaction back. A deadlock (1213) proves less: Galera also reports it for a commit,
+    // explicit or not, that lost the cluster while it was being replicated (`certify_commit` in wsrep-lib).
     library: 'mysql2 3.27.0',
-    error: "a deadlock (1213), or a conflict under MariaDB's `innodb_snapshot_isolation` (1020)",
-    matches: ({ errno, sqlState }) => sqlState !== undefined && (errno === 1213 || errno === 1020),
+    error: "a conflict under MariaDB's `innodb_snapshot_isolation` (1020), outside a `CALL`",
+    matches: ({ errno, sqlState, sql }) => sqlState !== undefined && errno === 1020 && !/\bcall\s/i.test(String(sql)),
   },
   {
+    // `isTransientTransactionError` in the server's error_labels.cpp: the whole transaction can safely be repeated.
     library: 'mongodb 7.10.1',
     error:
       'the server aborted the transaction: `WriteConflict` or `NoSuchTransaction` with the label `TransientTransactionError`',
@@ -181,11 +193,13 @@ export const DEFINITE_FAILURES: readonly DefiniteFailure[] = [
     matches: (_error, _className, message) => DUCKDB_ROLLBACKS.test(message),
   },
   {
+    // Turso's manual, "Concurrent Writes": the transaction must be rolled back and repeated.
     library: '@tursodatabase/database 0.8.4',
     error: '"Write-write conflict"',
     matches: (_error, _className, message) => message === 'step failed: Write-write conflict',
   },
   {
+    // AWS's guide to condition expressions: a write is performed only if its condition holds.
     library: '@aws-sdk/client-dynamodb 3.1189.0',
     error: '`ConditionalCheckFailedException` of the first attempt',
     matches: (error) => error['name'] === 'ConditionalCheckFailedException' && awsAttempts(error) === 1,
@@ -193,12 +207,13 @@ export const DEFINITE_FAILURES: readonly DefiniteFailure[] = [
 ];
 
 /**
- * Whether a Redis error came from a script. ioredis puts the command in a field of the error, and Redis 7 mentions the
- * script in the message.
+ * Whether an ioredis error is about all that the request did. An error among the results of EXEC has no `command`, and
+ * the error of an EXEC lists those of the commands before it (transaction.js).
  */
-function isFromScript({ command }: Fields, message: string): boolean {
-  const name = String((command as Fields | undefined)?.['name']);
-  return /^(eval|evalsha|fcall)$/i.test(name) || /@user_(script|function)/.test(message);
+function isWholeRequest({ command, message, previousErrors = [] }: Fields): boolean {
+  const name = (command as Fields | undefined)?.['name'];
+  if (typeof name !== 'string' || /^(eval|fcall|multi)/i.test(name)) return false;
+  return ![{ message }, ...(previousErrors as Fields[])].some((error) => REDIS_PARTIAL.test(String(error['message'])));
 }
 
 /** How often the AWS SDK sent a request; undefined for the errors of other libraries. */

@@ -13,8 +13,16 @@ function errorOf(className: string, message: string, fields: object = {}): Error
 const set = { command: { name: 'set' } };
 const refused = errorOf('Error', 'connect ECONNREFUSED 127.0.0.1:1', { code: 'ECONNREFUSED', syscall: 'connect' });
 const WRONGTYPE = 'WRONGTYPE Operation against a key holding the wrong kind of value';
+const NO_MULTI = "NOPERM this user has no permissions to run the 'multi' command";
+const PROCEDURE = 'PL/pgSQL function pay() line 4 at SQL statement';
 
 const pg = (code: string, severity = 'ERROR'): Error => errorOf('DatabaseError', '', { code, severity });
+const within = (code: string, where: string): Error => Object.assign(pg(code), { where });
+const execAfter = (earlier: string): Error =>
+  errorOf('ReplyError', 'EXECABORT Transaction discarded', {
+    command: { name: 'exec' },
+    previousErrors: [errorOf('ReplyError', earlier)],
+  });
 const mysql = (errno: number, sqlState: string): Error => errorOf('Error', '', { errno, sqlState });
 const mongo = (code: number, ...errorLabels: string[]): Error => errorOf('MongoServerError', '', { code, errorLabels });
 const sequelize = (className: string, parent: Error): Error =>
@@ -71,7 +79,22 @@ test.each([
   ],
   ['info', 'pg: terminated after the commit', pg('57P01', 'FATAL')],
   ['fail', 'Drizzle: a deadlock', errorOf('DrizzleQueryError', 'Failed query: commit', { cause: pg('40P01') })],
-  ['fail', 'mysql2: a deadlock', mysql(1213, '40001')],
+  ['info', 'pg: cancelled, perhaps after the commit', pg('57014')],
+  ['fail', 'pg: a deadlock on a row', within('40P01', 'while updating tuple (0,1) in relation "t"')],
+  ['info', 'pg: a procedure, which may have committed', within('23505', `SQL statement "insert"\n${PROCEDURE}`)],
+  ['info', 'pg: a deadlock in a procedure', within('40P01', `while locking tuple (0,1) in relation "t"\n${PROCEDURE}`)],
+  ['info', "mysql2: a deadlock, or Galera's lost commit", mysql(1213, '40001')],
+  ['info', 'mysql2: a conflict in a procedure', Object.assign(mysql(1020, 'HY000'), { sql: 'CALL pay(1)' })],
+  ['info', 'ioredis: WRONGTYPE among the results of EXEC', errorOf('ReplyError', WRONGTYPE)],
+  ['fail', 'ioredis: EXEC after a refused command', execAfter("NOPERM this user can't run the 'incr' command")],
+  ['info', 'ioredis: EXEC after a refused MULTI', execAfter(NO_MULTI)],
+  ['info', 'redis: a refused MULTI', errorOf('SimpleError', NO_MULTI)],
+  ['fail', 'redis: a refused command', errorOf('SimpleError', NO_MULTI.replace('multi', 'incr'))],
+  [
+    'info',
+    'redis: a command that EXEC refused',
+    errorOf('SimpleError', 'NOPERM ACLs rules changed between the moment'),
+  ],
   ['fail', 'mysql2: a snapshot conflict in MariaDB', mysql(1020, 'HY000')],
   ['info', 'mysql2: a lock wait timeout', mysql(1205, 'HY000')],
   ['info', 'mysql2: a duplicate key', mysql(1062, '23000')],
