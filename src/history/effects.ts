@@ -1,4 +1,5 @@
 // Any process records an effect by printing a line: `capcheck:effect NAME JSON`.
+import { parseJson, withoutBigints } from './json/exact-json.ts';
 
 /** Text before the marker is ignored, since earlier output may lack a newline and loggers add prefixes. */
 export const EFFECT_MARK = 'capcheck:effect';
@@ -38,7 +39,7 @@ export function effectReader(observe: (f: string, value: unknown) => void): (tex
 
 function parse(text: string): unknown {
   try {
-    return JSON.parse(text);
+    return withoutBigints(parseJson(text));
   } catch {
     return text;
   }

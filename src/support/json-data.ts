@@ -1,5 +1,5 @@
 /**
- * The JSON text of a value.
+ * The JSON text of a value. A `bigint` becomes a number if that is exact, and a string otherwise.
  *
  * @throws Error for a `Response`, `Map` or `Set`, which JSON would turn into `{}`, and for `NaN` or an undefined element,
  *   which it would turn into `null`. Checkers would then blame the service for a value that it never sent.
@@ -9,6 +9,7 @@ export function jsonOf(value: unknown): string {
 }
 
 function rejectLossy(this: unknown, _key: string, value: unknown): unknown {
+  if (typeof value === 'bigint') return Number.isSafeInteger(Number(value)) ? Number(value) : String(value);
   if (typeof value === 'number' && !Number.isFinite(value)) throw new Error(`found ${value}`);
   if (value === undefined && Array.isArray(this)) throw new Error('found undefined in a list');
   const tag = Object.prototype.toString.call(value).slice('[object '.length, -1);

@@ -22,3 +22,9 @@ test('effects are the marked lines of an output that is split anywhere', () => {
     ]);
   }
 });
+
+test('a 64-bit id keeps its digits', () => {
+  const values: unknown[] = [];
+  effectReader((_f, value) => values.push(value))('capcheck:effect mail {"id":9007199254740993,"size":7}\n');
+  expect(values).toEqual([{ id: '9007199254740993', size: 7 }]);
+});

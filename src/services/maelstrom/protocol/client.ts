@@ -1,5 +1,5 @@
 import { FINAL_ATTEMPTS, isAnswer, RETRY_MICROS } from '../../../checkers/recovery/recovery.ts';
-import { isPlainObject } from '../../../history/canonical.ts';
+import { withoutBigints } from '../../../history/json/exact-json.ts';
 import type { Vocabulary } from '../../../history/text/vocabulary.ts';
 import type { Future } from '../../../simulation/future.ts';
 import type { Host } from '../../../simulation/host.ts';
@@ -110,12 +110,4 @@ export class NodeConnection {
       future.resolve(body);
     } else if (typeof id !== 'number' || id < 1 || id > this.#lastId) this.#unmatched = body;
   }
-}
-
-/** Simulated histories can't hold a `bigint`, and converting to a number would make distinct 64-bit ids equal. */
-function withoutBigints(value: unknown): unknown {
-  if (typeof value === 'bigint') return String(value);
-  if (Array.isArray(value)) return value.map(withoutBigints);
-  if (!isPlainObject(value)) return value;
-  return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, withoutBigints(item)]));
 }

@@ -1,6 +1,7 @@
 import { DatabaseError, serialize } from 'pg-protocol';
 import type { BackendMessage, DataRowMessage, Field, RowDescriptionMessage } from 'pg-protocol/dist/messages.js';
 import { Parser } from 'pg-protocol/dist/parser.js';
+import { parseJson, withoutBigints } from '../../../history/json/exact-json.ts';
 import type { Querier, QueryResult, QueryRows } from '../../definition/nodes/node-implementation.ts';
 import { INTERNAL, PORT, POSTGRES } from './engine.ts';
 
@@ -84,7 +85,7 @@ function rowOf(columns: readonly Field[], texts: readonly (string | null)[]): Re
 function valueOf(type: number, text: string | null): unknown {
   if (text === null) return null;
   if (type === BOOLEAN) return text === 't';
-  if (JSON_TYPES.includes(type)) return JSON.parse(text);
+  if (JSON_TYPES.includes(type)) return withoutBigints(parseJson(text));
   return NUMBERS.includes(type) && Math.abs(Number(text)) <= Number.MAX_SAFE_INTEGER ? Number(text) : text;
 }
 

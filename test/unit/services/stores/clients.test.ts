@@ -70,6 +70,23 @@ test('a read of a list must return one', async () => {
   await expect(client.txn([['r', 1, null]])).rejects.toThrow('read must return a list, not null');
 });
 
+test.for([
+  ['append', 'Refused'],
+  ['commit', 'Error'],
+] as const)('a deadlock of %s ends a transaction with %s', async ([step, name]) => {
+  const nothing = async () => [];
+  const deadlock = () => Promise.reject(Object.assign(new Error('Deadlock'), { errno: 1213, sqlState: '40001' }));
+  const session = { begin() {}, read: nothing, append: nothing, commit: nothing, rollBack: nothing, close() {} };
+  const client = await clients.lists(() => ({ ...session, [step]: deadlock })).client(CONTEXT);
+  await expect(client.txn([['append', 1, 1]])).rejects.toMatchObject({ name });
+});
+
+test('a bigint in a result keeps its digits', () => {
+  const contract = contractOf({ workload: workloads.uniqueIds(), client: () => ({}) });
+  const recorded = (value: bigint) => contract.completionOf('generate', null, { status: 'fulfilled', value }, false);
+  expect([recorded(2n ** 53n + 1n).value, recorded(7n).value]).toEqual(['9007199254740993', 7]);
+});
+
 test('a transaction that reads must return its steps', () => {
   const contract = contractOf({ workload: workloads.listAppend(), client: () => ({}) });
   const complete = (steps: unknown) =>

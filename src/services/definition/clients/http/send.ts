@@ -1,4 +1,5 @@
 import { channel, type Channel } from 'node:diagnostics_channel';
+import { parseJson, stringifyJson } from '../../../../history/json/exact-json.ts';
 import { clipped } from '../../../../history/text/plain-text.ts';
 import type { Exchange } from '../../calls/call.ts';
 import { Refused } from '../client-errors.ts';
@@ -16,7 +17,9 @@ const MAX_BODY_CHARACTERS = 160;
 const FORM_TYPE = 'application/x-www-form-urlencoded';
 
 /** The fields of a form. */
-export type FormFields = Readonly<Record<string, string | number | boolean | readonly (string | number | boolean)[]>>;
+export type FormFields = Readonly<
+  Record<string, string | number | bigint | boolean | readonly (string | number | bigint | boolean)[]>
+>;
 
 /** HTTP headers. Names are case-insensitive. */
 export type HttpHeaders = Readonly<Record<string, string>>;
@@ -135,7 +138,17 @@ function withCookies(headers: HttpHeaders, stored: readonly string[]): HttpHeade
 
 function parseBody(text: string, { headers }: Response): unknown {
   if (text === '') return undefined;
-  return /\bjson\b/i.test(headers.get('content-type') ?? '') ? JSON.parse(text) : text;
+  return /\bjson\b/i.test(headers.get('content-type') ?? '') ? parseJson(text) : text;
+}
+
+/** `JSON.stringify`, except that a `bigint` is written as a number, so that an id from a response can be sent back. */
+function encodeJson(body: unknown): string {
+  let hasBigint = false;
+  const text = JSON.stringify(body, (_key, value: unknown) => {
+    hasBigint ||= typeof value === 'bigint';
+    return hasBigint ? null : value;
+  });
+  return hasBigint ? stringifyJson(body) : text;
 }
 
 /** Merges headers. If a name occurs more than once, the last value wins. */
@@ -160,7 +173,7 @@ export function encodeForm(fields: FormFields): URLSearchParams {
   const form = new URLSearchParams();
   for (const [name, values] of Object.entries(fields))
     for (const value of [values].flat()) {
-      if (!['string', 'number', 'boolean'].includes(typeof value))
+      if (!['string', 'number', 'bigint', 'boolean'].includes(typeof value))
         throw new TypeError(
           `the form field "${name}" must be a string, a number or a boolean, not ${JSON.stringify(value)}`,
         );
@@ -185,9 +198,9 @@ function encodeBody(
   if (body instanceof ArrayBuffer || body instanceof Blob) return { body, headers };
   const type = headerOf(headers, 'content-type')?.toLowerCase();
   if (type === undefined)
-    return { body: JSON.stringify(body), headers: { 'content-type': 'application/json', ...headers } };
+    return { body: encodeJson(body), headers: { 'content-type': 'application/json', ...headers } };
   if (typeof body === 'string') return { body, headers };
-  if (/\bjson\b/.test(type)) return { body: JSON.stringify(body), headers };
+  if (/\bjson\b/.test(type)) return { body: encodeJson(body), headers };
   if (type.startsWith(FORM_TYPE)) return { body: encodeForm(body as FormFields), headers };
   throw new TypeError(`cannot send this body as ${type}; pass a string, bytes or a FormData`);
 }

@@ -4,7 +4,7 @@ import { createRequire } from 'node:module';
 import type { AddressInfo } from 'node:net';
 import { resolve } from 'node:path';
 import { http, HttpError, Refused } from 'capcheck';
-import { afterAll, describe, expect, test } from 'vitest';
+import { afterAll, describe, expect, onTestFinished, test } from 'vitest';
 import { runClient } from '../../../../helpers/stores/run-client.ts';
 
 interface Seen {
@@ -35,6 +35,21 @@ describe('bodies', () => {
   ])('Express parses %o with the headers %o', async (sent, headers, body) => {
     for (const method of ['post', 'put', 'patch'] as const)
       expect(await http[method](baseUrl, sent, { headers })).toMatchObject({ method: method.toUpperCase(), body });
+  });
+
+  test('64-bit integers keep their digits in both directions', async () => {
+    const echo = createServer((request, response) =>
+      request.pipe(response.setHeader('content-type', 'application/json')),
+    );
+    await once(echo.listen(0, '127.0.0.1'), 'listening');
+    onTestFinished(() => void echo.close());
+    const url = `http://127.0.0.1:${(echo.address() as AddressInfo).port}`;
+    const headers = { 'content-type': 'application/json' };
+    const reply = await http.post<object>(url, '{"ids":[9007199254740993,-9223372036854775807,7]}', { headers });
+    const ids = [2n ** 53n + 1n, 1n - 2n ** 63n, 7];
+    expect(reply).toEqual({ ids });
+    expect(await http.put(url, { ...reply, at: new Date(0) })).toEqual({ ids, at: '1970-01-01T00:00:00.000Z' });
+    expect(String(http.form({ id: 2n ** 53n + 1n }))).toBe('id=9007199254740993');
   });
 
   test('data that has no encoding is refused', async () => {
