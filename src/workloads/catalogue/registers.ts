@@ -153,6 +153,7 @@ export function linKv(options: Omit<RegisterOptions, 'independent'> = {}): Workl
   return {
     ...casRegister({ ...options, independent: true }),
     name: 'lin-kv',
+    generator: registerGenerator({ ...options, independent: true }, 40, true),
     operations: { ...OPERATIONS, cas: { access: 'write', rejections: ['key-does-not-exist', 'precondition-failed'] } },
     guarantees: [linearizable({ ...ofCheck(options), spec: 'cas-register', independent: true, maelstromErrors: true })],
   };
@@ -305,10 +306,16 @@ function registerValues({
   };
 }
 
-/** Half the operations are reads. Of the rest, `casPercent` are a `cas` that expects the key's previous value. */
+/**
+ * Half the operations are reads. Of the rest, `casPercent` are a `cas` that expects the key's previous value.
+ *
+ * @param triesMissingKeys whether every other key gets a `cas` before its first write. It expects 0, which is what a
+ *   careless store finds in a missing key.
+ */
 function registerGenerator(
   { independent = false, readers = false, keyCount, maxWritesPerKey }: RegisterOptions,
   casPercent: number,
+  triesMissingKeys = false,
 ): Workload['generator'] {
   const nameOf = (key: number): unknown => ((keyCount ?? maxWritesPerKey) === undefined ? KEYS[key] : key);
   const on = (key: number, f: string, value: unknown): DrawnOperation => [
@@ -318,10 +325,15 @@ function registerGenerator(
   return (random) => {
     const keys = independent ? new RotatingKeys(keyCount ?? KEYS.length, maxWritesPerKey) : new RotatingKeys(1);
     const latest = new Map<number, number>();
+    const tried = new Set<number>();
     return {
       next(id, client) {
         const key = keys.pick(random);
         if ((readers && client % 2 === 1) || random.percent(50)) return on(key, 'read', null);
+        if (triesMissingKeys && key % 2 === 0 && !tried.has(key)) {
+          tried.add(key);
+          return on(key, 'cas', [0, id]);
+        }
         const expected = latest.get(key);
         latest.set(key, id);
         keys.countWrite(key);

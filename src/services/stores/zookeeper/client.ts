@@ -18,6 +18,7 @@ const SET_DATA = 5;
 
 const NO_NODE = -101;
 const BAD_VERSION = -103;
+const NODE_EXISTS = -110;
 
 /** An access list with one entry: all permissions for `world:anyone`. */
 const OPEN_TO_ALL: readonly Buffer[] = [int(1), int(31), text('world'), text('anyone')];
@@ -118,8 +119,9 @@ export class ZooKeeperSession {
     socket.on('close', () => this.#fail(new Error('the server closed the connection')));
   }
 
+  /** Does nothing if the node exists, so that it can be repeated after a lost reply. */
   async create(path: string, data: string): Promise<void> {
-    await this.#request(CREATE, [text(path), text(data), ...OPEN_TO_ALL, int(0)]);
+    await this.#request(CREATE, [text(path), text(data), ...OPEN_TO_ALL, int(0)], NODE_EXISTS);
   }
 
   /** The data on this server, and its version, which each write increments; undefined if the node doesn't exist. */

@@ -70,6 +70,10 @@ const wrongCasError: FakeNode = (node) => ({
   },
 });
 
+const creatingCas: FakeNode = (node) => ({
+  other: (request) => node.call('lin-kv', { ...request, create_if_not_exists: true }),
+});
+
 /** Totally available: executes locally, and sends its writes to the others, which apply them in any order. */
 function availableTransactions({ sendsEachWrite = false, initial = {} } = {}): FakeNode {
   return ({ peers, send, host }) => {
@@ -133,6 +137,7 @@ test.each<readonly [string, string, FakeNode, RunOptions]>([
   ['g-counter', 'lost-addition', racyCounter, { concurrency: 6 }],
   ['pn-counter', 'excess', counterNode(Math.max), {}],
   ['lin-kv', 'stale-read', proxyTo('seq-kv'), {}],
+  ['lin-kv', 'thin-air-read', creatingCas, { concurrency: 1 }],
   ['lin-kv', 'impossible-rejection', wrongCasError, { concurrency: 6, operations: 400 }],
   ['txn-list-append', 'incompatible-order', localTransactions, {}],
   ['txn-list-append', 'realtime', rootIn('seq-kv'), level('serializable', 'strict-serializable')],
