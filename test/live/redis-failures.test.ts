@@ -2,7 +2,7 @@ import { Queue, QueueEvents, Worker } from 'bullmq';
 import { Redis } from 'ioredis';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { codeVersion } from '../../src/search/cases/code-version.ts';
-import { queueName } from '../../src/search/executors/bullmq/bullmq-executor.ts';
+import { bullmqExecutor, queueName } from '../../src/search/executors/bullmq/bullmq-executor.ts';
 import { loadBullmq } from '../../src/search/executors/bullmq/redis.ts';
 import { serve } from '../../src/search/executors/bullmq/serve.ts';
 import { readResults } from '../helpers/campaign/read-results.ts';
@@ -72,6 +72,32 @@ describe.skipIf(NO_REDIS !== undefined)('Redis failures (needs redis-server)', (
     );
     end.abort();
     await Promise.all([serving, events.close(), queue.close()]);
+  });
+
+  test('the results of a killed campaign expire, and the next campaign forgets their ids', async () => {
+    const [url, end] = [new URL(redis.url), new AbortController()];
+    const executor = { width: 1, batchRuns: 1, perform: () => Promise.resolve([]), close: () => Promise.resolve() };
+    const ignore = () => undefined;
+    const queue = new Queue(queueName('killed'), { connection });
+    await queue.add('batch', { codeVersion: 'killed', requests: [] }, { jobId: 'good' });
+    await queue.add('batch', { requests: [] }, { jobId: 'bad' });
+    const serving = serve({
+      codeVersion: 'killed',
+      url,
+      executor,
+      signal: end.signal,
+      onReady: ignore,
+      onProblem: ignore,
+    });
+    for (const name of ['good', 'bad', 'events'])
+      await expect.poll(() => connection.ttl(queue.toKey(name)), { timeout: 10_000 }).toBeGreaterThan(0);
+    end.abort();
+    await serving;
+    // As if the job had finished long ago, and expired.
+    await connection.multi().del(queue.toKey('good')).zadd(queue.toKey('completed'), 1, 'good').exec();
+    await (await bullmqExecutor(url, 'killed', ignore)).close();
+    expect(await queue.getJobCounts('completed', 'failed')).toEqual({ completed: 0, failed: 1 });
+    await queue.close();
   });
 
   test('reports an error once per lost connection', async () => {

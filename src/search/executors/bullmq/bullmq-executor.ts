@@ -45,6 +45,9 @@ export async function bullmqExecutor(
   // Remove the listener limit, because every pending batch adds a listener.
   queue.setMaxListeners(0);
   await events.waitUntilReady();
+  // Forget the ids of jobs that have expired, which would look like finished jobs without a result.
+  for (const state of ['completed', 'failed'] as const)
+    await queue.clean(KEPT_SECONDS * 1000, 0, state).catch(() => undefined);
   const watch = new WorkerWatch(queue, codeVersion, onProblem);
   return {
     width: WIDTH,
@@ -73,7 +76,7 @@ async function performJob(
 ): Promise<readonly RunOutcome[]> {
   for (;;) {
     // Adding the job on every attempt restores it if Redis has lost it, and does nothing if it still exists.
-    const job = await queue.add('batch', data, { jobId: jobId(data), removeOnFail: false });
+    const job = await queue.add('batch', data, { jobId: jobId(data) });
     const withdrawal = withdrawOn(signal, job);
     const outcome = await Promise.race([waitFor(job, events), withdrawal.done]);
     withdrawal.forget();
@@ -202,6 +205,9 @@ export type BatchResult = readonly RunOutcome[];
 function jobId(job: BatchJob): string {
   return createHash('sha256').update(JSON.stringify(job)).digest('hex').slice(0, 32);
 }
+
+/** Time for which a finished job that no campaign has collected is kept for `--resume`. */
+export const KEPT_SECONDS = 3600;
 
 /** Time without a heartbeat after which a worker's jobs are reassigned. */
 export const LOCK_MILLIS = 5000;

@@ -4,12 +4,16 @@ import type { Executor } from '../executor.ts';
 import {
   type BatchJob,
   type BatchResult,
+  KEPT_SECONDS,
   LOCK_MILLIS,
   MAX_STALLS,
   queueName,
   STALLED_CHECK_MILLIS,
 } from './bullmq-executor.ts';
 import { loadBullmq } from './redis.ts';
+
+/** Longer than `KEPT_SECONDS`, so that a queue in use forgets a job before the job's data expires. */
+const EXPIRY_SECONDS = 24 * 3600;
 
 /** Options of a worker. */
 export interface ServeOptions {
@@ -42,7 +46,15 @@ export async function serve({ url, codeVersion, executor, signal, onReady, onPro
     lockDuration: LOCK_MILLIS,
     stalledInterval: STALLED_CHECK_MILLIS,
     maxStalledCount: MAX_STALLS,
+    removeOnComplete: { age: KEPT_SECONDS },
+    removeOnFail: { age: KEPT_SECONDS },
   });
+  // BullMQ removes old jobs only when another one finishes, which may never happen after a campaign was killed.
+  const expire = (job: Job<BatchJob, BatchResult> | undefined): void => {
+    for (const name of [job?.id, 'events'])
+      if (name !== undefined) connection.expire(worker.toKey(name), EXPIRY_SECONDS).catch(onError);
+  };
+  worker.on('completed', expire).on('failed', expire);
   worker.on('error', onError);
   await worker.waitUntilReady();
   onReady();
