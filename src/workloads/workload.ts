@@ -71,8 +71,12 @@ export type UntypedCalls = object;
  * of its output must be a valid test. Clients are numbered from 0.
  */
 export interface OperationGenerator {
-  /** Returns the client's next operation. `id` is unique in the run, so use it as a value to make writes traceable. */
-  next(id: number, client: number): DrawnOperation;
+  /**
+   * Returns the client's next operation. `id` is unique in the run, so use it as a value to make writes traceable.
+   *
+   * @param isProbe whether the operation only tests that the system has recovered, and so should be likely to succeed
+   */
+  next(id: number, client: number, isProbe?: boolean): DrawnOperation;
   /**
    * Returns the operations that the client performs after recovery, such as reading everything. Called after the last
    * `next`. Each must be safe to repeat, since service clients retry until they get an answer.

@@ -181,7 +181,7 @@ export class RecoveryProbes {
   #skipUsedValues(): void {
     const clients = this.#options.plan.topology.clients.length;
     this.#nextId = Math.max(MIN_SKIPPED_DRAWS, 2 * this.#nextId);
-    for (let id = 0; id < this.#nextId; id++) this.#generator.next(id, id % clients);
+    for (let id = 0; id < this.#nextId; id++) this.#generator.next(id, id % clients, true);
   }
 
   /** Generates a fresh operation for each attempt, since writes may not be safe to repeat. */
@@ -189,7 +189,7 @@ export class RecoveryProbes {
     const { inputs } = this.#options;
     for (let draws = 0; draws < MAX_DRAWS; draws++) {
       const id = this.#nextId++;
-      const [f, value] = this.#generator.next(id, client);
+      const [f, value] = this.#generator.next(id, client, true);
       const call = { id, f, value };
       if (this.#kindOf(call) !== kind) continue;
       if (inputs === undefined) return call;

@@ -327,10 +327,10 @@ function registerGenerator(
     const latest = new Map<number, number>();
     const tried = new Set<number>();
     return {
-      next(id, client) {
+      next(id, client, isProbe = false) {
         const key = keys.pick(random);
         if ((readers && client % 2 === 1) || random.percent(50)) return on(key, 'read', null);
-        if (triesMissingKeys && key % 2 === 0 && !tried.has(key)) {
+        if (triesMissingKeys && !isProbe && key % 2 === 0 && !tried.has(key)) {
           tried.add(key);
           return on(key, 'cas', [0, id]);
         }

@@ -158,3 +158,15 @@ test('with `onlyFinalReads`, sets and logs are not read during the run', () => {
   expect(namesOf(workloads.set({ onlyFinalReads: true }), 0)).toEqual(new Set(['add']));
   expect(namesOf(workloads.kafka({ onlyFinalReads: true }), 0)).toEqual(new Set(['assign', 'send']));
 });
+
+// A plan doesn't contain its probes, so a stored case replays exactly only as long as they stay the same.
+test('lin-kv starts some keys with a cas, but probes like plain registers', () => {
+  const draw = ({ generator }: Pick<Workload, 'generator'>, isProbe: boolean) => {
+    const operations = generator(new Random('keys'));
+    return Array.from({ length: 100 }, (_, id) => operations.next(id, 0, isProbe));
+  };
+  const updates = draw(workloads.named('lin-kv'), false).filter(([f]) => f !== 'read');
+  const first = (key: string) => updates.find(([, value]) => (value as unknown[])[0] === key)![0];
+  expect(['x', 'y', 'z'].map(first)).toEqual(['cas', 'write', 'cas']);
+  expect(draw(workloads.named('lin-kv'), true)).toEqual(draw(workloads.casRegister({ independent: true }), false));
+});

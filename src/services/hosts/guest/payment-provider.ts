@@ -222,7 +222,7 @@ function refund(parameters: Form): Stripe.Refund {
     customer,
     payment_intent,
     payment_method,
-    reason: reason as Stripe.Refund.Reason | null,
+    reason,
     ...fields('application balance_transaction customer_account receipt_number'),
     ...fields('source_transfer_reversal transfer_reversal'),
   };
