@@ -48,13 +48,13 @@ describe('capcheck run', () => {
     const { code, out } = await runCliIn(cwd, [...args, ...reporters, '--out', 'reports']);
     const read = (file: string) => readFileSync(join(cwd, file), 'utf8');
     expect(code).toBe(0);
-    expect(out).toMatch(/^synod: holds .*not tested: minority-refuses/m);
+    expect(out).toMatch(/^synod: holds .*not tested: the CP choice, minority-refuses/m);
     expect(out).not.toContain('(CP)');
     expect(JSON.parse(read('out.json'))).toMatchObject({
-      tests: [{ notTested: ['minority-refuses', 'majority-serves'] }],
+      tests: [{ notTested: ['the CP choice', 'minority-refuses', 'majority-serves'] }],
     });
     expect(read('out.xml')).toMatch(/name="minority-refuses".*\s*<skipped /);
-    expect(read('reports/index.html')).toContain('Not tested: minority-refuses, majority-serves');
+    expect(read('reports/index.html')).toContain('Not tested: the CP choice, minority-refuses, majority-serves');
   });
 
   test('a bug is caught: exit 1, a case file, and a line that reproduces it', async () => {

@@ -85,7 +85,7 @@ test('a claim refuses a guarantee about an operation that it does not declare', 
 });
 
 test('a variant refuses an unknown mechanism', () => {
-  const { definition } = quorumStore({}) as capcheck.DefinedSystem<object>;
+  const { definition } = quorumStore({}) as capcheck.DefinedSystem;
   const define = (mechanisms: object) => () =>
     capcheck.defineSystem({ ...definition, mechanisms: { writesBack: true }, variants: [{ name: 'bug', mechanisms }] });
   expect(define({ writesBack: false })).not.toThrow();
