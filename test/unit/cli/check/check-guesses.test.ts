@@ -19,7 +19,13 @@ describe('each guarantee of a workload', () => {
   const polls = ["1: assign ['p']", "1: poll final [['poll']] → [['poll',{'p':[[0,7],[1,8]]}]]"];
   const sends = [send, "send [['send','p',8]] → [['send','p',[1,8]]]"];
   testCases([
-    ['must be exercised', '--workload payments', calls(charge, list), VACUOUS, /not tested: .*idempotent-replies/],
+    [
+      'must be exercised',
+      '--workload payments',
+      calls(charge, list),
+      VACUOUS,
+      /exactly-once: vacuous[^]*idempotent-replies: vacuous/,
+    ],
     ['is exercised by a retry', '--workload payments', calls(charge, charge, list), HOLDS, 'exactly-once: holds'],
     [
       'can be left out by name, and is then listed',
@@ -41,6 +47,13 @@ describe('final reads of transactions', () => {
   const level = '--isolation serializable';
   testCases([
     ['lack an append', level, calls(...appends, read(' final', '[1]')), VIOLATED, /append of 2 to key x .* lost/],
+    [
+      'may be declared stale',
+      `${level} --allow-stale-final-reads`,
+      calls(...appends, read(' final', '[1]')),
+      HOLDS,
+      'holds',
+    ],
     ['have every append', level, calls(...appends, read('', '[1]'), read(' final', '[1,2]')), HOLDS, 'holds'],
     ['are only those that are marked', level, calls(...appends, read('', '[1]')), HOLDS, 'warning: '],
     [
