@@ -129,7 +129,7 @@ describe('a gossiping store', () => {
 
   test('must keep what it is told', () => {
     expect(check(gossipStore({ forgets: true }))).toBe('violated converged-values');
-    expect(check(gossipStore({ forgets: true, claim: { guarantees: [convergence()] } }))).toBe('vacuous');
+    expect(() => gossipStore({ claim: { guarantees: [convergence()] } })).toThrow('checks converged values');
   });
 
   test('must say so if its clients do not fail over', () => {
