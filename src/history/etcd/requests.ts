@@ -2,8 +2,7 @@
 // etcd's tests/robustness/model/types.go.
 import { isPlainObject } from '../canonical.ts';
 import { HistoryError, show } from '../history-error.ts';
-
-export type Fields = Readonly<Record<string, unknown>>;
+import type { Fields } from '../text/values.ts';
 
 /** A key in a reply. Older reports lack its version. */
 export interface EtcdRow {

@@ -1,4 +1,5 @@
 import { groupBy } from '../../support/group-by.ts';
+import type { Fields } from '../text/values.ts';
 import { whyWrongReply } from './replies.ts';
 import {
   type EtcdAction,
@@ -6,7 +7,6 @@ import {
   type EtcdRange,
   type EtcdRequest,
   type EtcdResult,
-  type Fields,
   isEtcdChange,
   parseEtcdRequest,
   performedBy,

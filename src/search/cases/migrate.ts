@@ -1,12 +1,10 @@
 // Converts what earlier releases stored to the current formats. It happens in memory, before validation, so the files
 // stay as they are, and whatever is malformed is passed on for the schema to refuse.
-import { isFields } from '../../history/text/values.ts';
+import { type Fields, isFields } from '../../history/text/values.ts';
 import type { AmbushPlan } from '../../nemesis/ambush/scene.ts';
 import { FAULT_SEPARATOR } from '../../nemesis/fault-separator.ts';
 import { FAULTS, type FaultKind } from '../../nemesis/faults/catalogue.ts';
 import { parseDurationMicros } from '../../nemesis/follow-script.ts';
-
-type Stored = Readonly<Record<string, unknown>>;
 
 /** The part of an ambush that comes closest to something that release 1.3 removed. */
 interface StandIn {
@@ -49,12 +47,12 @@ export function migrateCase(stored: unknown): unknown {
   return migrated === undefined ? { ...stored, plan } : { ...stored, plan, migrated };
 }
 
-function isList(value: unknown): value is readonly Stored[] {
+function isList(value: unknown): value is readonly Fields[] {
   return Array.isArray(value) && value.every(isFields);
 }
 
 /** Replaces removed faults and deviations with one ambush, which hits the same servers and ends when they did. */
-function replaceFaults(stored: Stored): { plan: Record<string, unknown>; migrated?: string } {
+function replaceFaults(stored: Fields): { plan: Record<string, unknown>; migrated?: string } {
   const { deviations = [], ...plan } = stored;
   const { faults, topology } = plan;
   const servers = isFields(topology) ? topology['servers'] : undefined;
@@ -102,12 +100,12 @@ function migratePreset(preset: string): string {
 }
 
 /** Release 1.0 shrank amounts that their fault ignores, and which must now have their fixed value. */
-function withFixedAmounts(fault: Stored): Stored {
+function withFixedAmounts(fault: Fields): Fields {
   return { ...fault, ...FAULTS.find(({ kind }) => kind === fault['kind'])?.fixed };
 }
 
 /** Release 1.0 had one shape for races, whose preparing requests were listed apart, and another for interruptions. */
-function migrateExperiment(stored: Stored): Stored {
+function migrateExperiment(stored: Fields): Fields {
   const { before, isStaggered, at, loses, ...experiment } = stored;
   if ('subjects' in stored) return stored;
   if (at !== undefined) return { ...experiment, subjects: [0], steps: [{ actor: 0, until: at, loses }] };
@@ -141,7 +139,7 @@ export function migrateScenario(stored: unknown, customNames: readonly unknown[]
 }
 
 /** Divides a chase into rounds, unless its step repeats already. */
-function isolatePrimaries({ target: _, with: __, ...rest }: Stored): Stored {
+function isolatePrimaries({ target: _, with: __, ...rest }: Fields): Fields {
   const step = { ...rest, fault: 'partition', shape: 'primaries' };
   if ('every' in rest) return step;
   try {
@@ -160,7 +158,7 @@ export function migrateExplanation(stored: unknown): unknown {
   if (!isFields(stored) || !/^capcheck-explanation\/[12]$/.test(String(stored['format']))) return stored;
   const { faults } = stored;
   // A migrated case has no such faults, so there is nothing for these entries to describe.
-  const isRemoved = ({ fault }: Stored): boolean => isFields(fault) && REMOVED_FAULTS.has(fault['kind']);
+  const isRemoved = ({ fault }: Fields): boolean => isFields(fault) && REMOVED_FAULTS.has(fault['kind']);
   const kept = isList(faults) ? faults.filter((entry) => !isRemoved(entry)) : faults;
   return { comparison: null, ...stored, format: 'capcheck-explanation/3', faults: kept };
 }
