@@ -1,5 +1,6 @@
-import { appendFileSync, writeFileSync } from 'node:fs';
+import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
+import Papa from 'papaparse';
 import { packageFile } from '../../src/support/package-files.ts';
 import { RandomIntegers } from '../isolation/histories.ts';
 import { writeLines } from '../linearizability/file.ts';
@@ -159,6 +160,16 @@ export const ROWS: readonly Row[] = [
   {
     name: 'unique-500k',
     write: (path) => writeLines(path, generate({ operations: 500_000, clients: 10, seed: 1 }, registers())),
+    flags: ['--spec', 'register'],
+    verdict: 'holds',
+  },
+  {
+    name: 'unique-500k, as CSV',
+    write(path) {
+      writeLines(path, generate({ operations: 500_000, clients: 10, seed: 1 }, registers()));
+      const lines = readFileSync(path, 'utf8').trimEnd().split('\n');
+      writeFileSync(path, Papa.unparse(lines.map((line) => JSON.parse(line) as object)));
+    },
     flags: ['--spec', 'register'],
     verdict: 'holds',
   },

@@ -57,7 +57,8 @@ function useNode(args: readonly string[]): Used {
   const started = performance.now();
   const { stdout, stderr } = spawnSync(process.execPath, ['--import', REPORT_USAGE, ...args], {
     encoding: 'utf8',
-    env: {},
+    // Otherwise a large file is checked in a child process, which is not measured.
+    env: { CAPCHECK_HEAP_GUARDED: '1' },
   });
   const wallMs = performance.now() - started;
   const used = JSON.parse(stderr.trim().split('\n').at(-1)!) as NodeJS.ResourceUsage;

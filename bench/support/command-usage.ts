@@ -30,6 +30,8 @@ export function measureScript(args: readonly string[], limit: number, input = 't
     ['-c', script, 'sh', process.execPath, '--import', REPORT_USAGE, ...args],
     {
       stdio: ['ignore', 'pipe', 'ignore', 'pipe'],
+      // Otherwise a large file is checked in a child process.
+      env: { ...process.env, CAPCHECK_HEAP_GUARDED: '1' },
       encoding: 'utf8',
       maxBuffer: Infinity,
     },
