@@ -36,7 +36,7 @@ describe('capcheck run', () => {
     const args = ['run', 'synod', '--seed', '1', '--faults', 'none', '--workers', '1'];
     expect(await runCliIn(temporaryFolder(), args)).toMatchObject({
       code: 2,
-      out: expect.stringMatching(/^synod \(CP\): vacuous .*; CP was not tested$/m),
+      out: expect.stringMatching(/^synod: vacuous .*; not tested: the CP choice, linearizable-registers/m),
     });
     expect(await runCliIn(temporaryFolder(), [...args, '--guarantee', 'liveness'])).toMatchObject({ code: 0 });
   });
