@@ -97,7 +97,7 @@ export class TimeParser {
     const date = parseDate(time);
     if (date === undefined)
       throw new HistoryError(
-        `${show(time)} is not a time; expected a number, or a date such as "2024-05-03T10:15:30.123Z"`,
+        `${show(time)} is not a time; expected a number, or a date such as "2024-05-03T10:15:30.123Z". In a spreadsheet, format the column as yyyy-mm-dd hh:mm:ss.000`,
         { field },
       );
     const { seconds, fraction, hasZone } = date;

@@ -14,6 +14,9 @@ const MAX_HEADER_ROW = 20;
 /** A column with this many different cells is not worth remembering. */
 const MAX_WORDS = 64;
 
+/** These fields mean something by being there without a value: no return, no error, and no previous value. */
+const NULLABLE = ['return', 'error', 'result'];
+
 interface Column {
   readonly name: string;
   /** The field of an operation that the column becomes. */
@@ -137,8 +140,9 @@ class Table {
         if (column.words.size < MAX_WORDS && (value === null || typeof value !== 'object'))
           column.words.set(cell!, value);
       }
-      // These two mean something by being there without a value: no return, and no error.
-      if (value !== null || column.field === 'return' || column.field === 'error') record[column.name] = value;
+      if (value !== null || NULLABLE.includes(column.field)) record[column.name] = value;
+      // A name in --map is no typo just because its column is empty.
+      else if (column.name !== column.field) record[column.name] = undefined;
     }
     return record;
   }
@@ -163,7 +167,8 @@ class Table {
     if (ROUNDED.test(cell))
       throw new HistoryError(`${cell} has been rounded by a spreadsheet; export the column as text`, place);
     const hasComma = this.#delimiter === ';' && DECIMAL_COMMA.test(cell);
-    const text = hasComma ? cell.replaceAll('.', '').replace(',', '.') : cell;
+    const ungrouped = GROUPED.test(cell) ? cell.replaceAll(',', '') : cell;
+    const text = hasComma ? cell.replaceAll('.', '').replace(',', '.') : ungrouped;
     if (!NUMBER.test(text)) return cell;
     if (!text.includes('.')) return parseJson(text);
     const separator = hasComma ? ',' : '.';
@@ -178,6 +183,8 @@ const SMALL_INTEGER = /^(?:0|-?[1-9]\d{0,14})$/;
 const NUMBER = /^-?(?:0|[1-9]\d*)(?:\.\d+)?(?:e[+-]?\d{1,2})?$/i;
 /** Semicolons separate the cells where a comma separates the decimals. */
 const DECIMAL_COMMA = /^-?(?:\d+|\d{1,3}(?:\.\d{3})+),\d+$/;
+/** Without the point, the comma might be a decimal one. */
+const GROUPED = /^-?\d{1,3}(?:,\d{3})+\.\d+$/;
 /** Spreadsheets save an integer of twelve digits or more in this form. */
 const ROUNDED = /^-?\d(?:[.,]\d{1,14})?E\+(?:1[1-9]|[2-9]\d)$/;
 /** MySQL and PostgreSQL's text format write `\N`. */

@@ -11,8 +11,8 @@ export interface ParsedDate {
 }
 
 const DAY = String.raw`(\d{4})-(\d\d)-(\d\d)`;
-/** Java leaves out the seconds if they are 0. */
-const CLOCK = String.raw`([01]\d|2[0-3]):([0-5]\d)(?::([0-5]\d|60)(?:[.,](\d+))?)?`;
+/** Java leaves out the seconds if they are 0, and spreadsheets the leading zero of the hour. */
+const CLOCK = String.raw`([01]?\d|2[0-3]):([0-5]\d)(?::([0-5]\d|60)(?:[.,](\d+))?)?`;
 const OFFSET = String.raw`([+-])([01]\d|2[0-3])(?::?([0-5]\d))?`;
 /** After the offset, Java names the zone in brackets. Go abbreviates it, and may add its monotonic clock. */
 const ZONE_NAME = String.raw`(?:\[[\w/:+-]+\]| [\w+-]+)?(?: m=[+-][\d.]+)?`;

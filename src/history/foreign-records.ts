@@ -13,6 +13,8 @@ import { type ForeignNames, PaymentRenamer, renameFields, UnusedNames } from './
 /** Porcupine can't represent pending calls, so its users give them a huge return time instead. */
 const NEVER = 2n ** 62n;
 
+const WRITES: readonly unknown[] = ['write', 'put', 'swap'];
+
 const COMPLETIONS: readonly unknown[] = ['ok', 'fail', 'info'];
 
 /** Fields of Porcupine's struct `Operation`, as Go writes it. */
@@ -209,7 +211,10 @@ export class ForeignRecords {
       throw new HistoryError(`${show(end)} is before the call at ${show(call)}; expected null if it never returned`, {
         field: 'return',
       });
-    const returned = result ?? value;
+    // Other operations repeat their argument if they have no result, but a write may return a previous value of null.
+    const isPrevious =
+      result === null && outcome === 'ok' && !isOpen && WRITES.includes(rest['f']) && !Array.isArray(value);
+    const returned = isPrevious ? null : (result ?? value);
     this.#hasValueDocuments ||= hasValueDocument(value);
     if (isNoError(rest['error'])) delete rest['error'];
     this.#events.push(

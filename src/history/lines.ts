@@ -92,7 +92,7 @@ export async function* decodeText(chunks: AsyncIterable<Uint8Array>, line: () =>
     try {
       return chunk === undefined ? decoder.decode() : decoder.decode(chunk, { stream: true });
     } catch {
-      throw new HistoryError('is not UTF-8, on this line or a later one', { line: line() });
+      throw new HistoryError('is not UTF-8, on this line or a later one; save it as UTF-8', { line: line() });
     }
   };
   for await (const chunk of chunks) yield decode(chunk);

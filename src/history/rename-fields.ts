@@ -41,6 +41,9 @@ export const FIELDS: readonly string[] = [
   ...PAYMENT_FIELDS,
 ];
 
+/** Begins a target that is a field of the value, such as `value.amount`. */
+export const IN_VALUE = 'value.';
+
 /** @param fields maps each path, whose names are separated by dots, to its new name */
 export function renameFields(record: Fields, fields: ReadonlyMap<string, string>): Record<string, unknown> {
   const renamed: Record<string, unknown> = {};
@@ -48,10 +51,15 @@ export function renameFields(record: Fields, fields: ReadonlyMap<string, string>
     const rest = withoutRenamed(record[name], name, fields);
     if (rest !== undefined) setOwn(renamed, name, rest);
   }
+  const parts: [name: string, value: unknown][] = [];
   for (const [theirs, ours] of fields) {
     const value = fieldAt(record, theirs);
-    if (value !== undefined) setOwn(renamed, ours, value);
+    if (value === undefined) continue;
+    if (!ours.startsWith(IN_VALUE)) setOwn(renamed, ours, value);
+    else if (value !== null) parts.push([ours.slice(IN_VALUE.length), value]);
   }
+  if (parts.length > 0)
+    renamed['value'] = { ...(isPlainObject(renamed['value']) && renamed['value']), ...Object.fromEntries(parts) };
   return renamed;
 }
 
@@ -97,7 +105,8 @@ export class UnusedNames {
 
   noteRecord(record: Fields): void {
     if (this.#fields.size === 0) return;
-    for (const path of this.#fields.keys()) if (fieldAt(record, path) !== undefined) this.#fields.delete(path);
+    for (const path of this.#fields.keys())
+      if (Object.hasOwn(record, path) || fieldAt(record, path) !== undefined) this.#fields.delete(path);
     for (const name in record)
       if (this.#others.size < MAX_SUGGESTED && !FIELDS.includes(name) && !this.#all.fields!.has(name))
         this.#others.add(name);

@@ -22,6 +22,11 @@ export interface IdempotencyOptions {
   readonly finalErrors?: readonly string[];
   /** Whether a field of a reply is what its request asked for. Default: they are equal. */
   readonly matches?: (requested: unknown, found: unknown) => boolean;
+  /**
+   * Whether the claim also compares replies with the stored result. The answered retry of a request whose reply was lost
+   * then tests this guarantee too. Default: false.
+   */
+  readonly isResultListed?: boolean;
 }
 
 /**
@@ -42,6 +47,7 @@ export function idempotentReplies(options: IdempotencyOptions): Guarantee {
     key: is.required(ACCESSOR),
     finalErrors: is.strings,
     matches: is.function,
+    isResultListed: is.boolean,
   });
   return {
     name: 'idempotent-replies',
@@ -91,8 +97,9 @@ function startCheck(options: IdempotencyOptions): IncrementalCheck {
  * @param keys the attempts, grouped by key
  */
 function compareAttempts(keys: Iterable<readonly Invocation[]>, options: IdempotencyOptions): Verdict {
-  const { finalErrors = [], matches = sameValue } = options;
+  const { finalErrors = [], matches = sameValue, isResultListed = false } = options;
   const findings = new Findings();
+  let hasAnsweredRetry = false;
   const exercised = { repeatedKeys: 0, repliesCompared: 0, mismatchesRefused: 0 };
   for (const attempts of keys) {
     if (attempts.length > 1) exercised.repeatedKeys++;
@@ -100,6 +107,7 @@ function compareAttempts(keys: Iterable<readonly Invocation[]>, options: Idempot
     const [first, ...others] = successes;
     if (first === undefined) continue;
     exercised.repliesCompared += others.length;
+    hasAnsweredRetry ||= attempts.slice(0, attempts.indexOf(first)).some(({ outcome }) => outcome === 'info');
     for (const other of others) compareSuccesses(first, other, findings);
     const failures = attempts.filter(({ outcome }) => outcome === 'fail');
     const accepted = failures.length === 0 ? undefined : groupBy(successes, parametersOf);
@@ -113,7 +121,7 @@ function compareAttempts(keys: Iterable<readonly Invocation[]>, options: Idempot
     }
     for (const success of successes) compareReply(success, matches, findings);
   }
-  const isTested = exercised.repliesCompared + exercised.mismatchesRefused > 0;
+  const isTested = exercised.repliesCompared + exercised.mismatchesRefused > 0 || (isResultListed && hasAnsweredRetry);
   return verdictOf(findings.all(), exercised, isTested ? undefined : 'no key had two replies to compare');
 }
 

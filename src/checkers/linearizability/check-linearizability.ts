@@ -119,9 +119,16 @@ export function checkColumns(
   const { columns, spec, fs } = extendFor(recorded, named, given.fs);
   const options = fs === undefined ? given : { ...given, fs };
   const apart = withoutDrains(columns, spec);
-  return apart === undefined
-    ? checkWithRejections(columns, spec, options, share)
-    : joinFindings([apart], [checkWithRejections(apart.columns, spec, options, share)]);
+  const result =
+    apart === undefined
+      ? checkWithRejections(columns, spec, options, share)
+      : joinFindings([apart], [checkWithRejections(apart.columns, spec, options, share)]);
+  if (result.undecided.length === 0 || spec === named || !spec.operations.includes('size')) return result;
+  // The polynomial checker may still find a violation among the other operations.
+  const others = checkColumns(recorded, { ...given, fs: fs?.filter((f) => f !== 'size') ?? named.operations }, share);
+  if (others.violations.length > 0) return others;
+  const cause = 'because of size, every order of the items is searched, so the collection must stay short';
+  return { ...result, undecided: result.undecided.map((reason) => `${cause}: ${reason}`) };
 }
 
 /**

@@ -83,6 +83,7 @@ export function paymentGuarantees(design: PaymentDesign, hasProvider: boolean): 
     key: (payment: Fields, entry: Operation) => [entry.f, idOf(payment, entry)],
     finalErrors: [DECLINED],
     matches: isAsAsked,
+    isResultListed: true,
   });
   const provided = exactlyOnce({
     name: 'charged-once',

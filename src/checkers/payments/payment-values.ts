@@ -21,7 +21,10 @@ export const ADVICE_ON_NAMES = 'Translate other field names with --map (`names`)
 
 export const REQUEST_SHAPES: Readonly<Record<string, CallShape>> = {
   charge: {
-    argument: { expected: `{${NAMES}, "amount": number or decimal string}. ${ADVICE_ON_NAMES}`, fits: isPayment },
+    argument: {
+      expected: `{${NAMES}, "amount": number or decimal string, without a currency sign}. ${ADVICE_ON_NAMES}`,
+      fits: isPayment,
+    },
   },
   refund: {
     argument: {

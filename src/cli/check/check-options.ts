@@ -1,7 +1,7 @@
 import { TIME_UNITS } from '../../history/clock.ts';
 import { FORMATS } from '../../history/format.ts';
 import type { ReadOptions } from '../../history/input.ts';
-import { FIELDS } from '../../history/rename-fields.ts';
+import { FIELDS, IN_VALUE } from '../../history/rename-fields.ts';
 import { flagOf } from '../../history/text/plain-text.ts';
 import { UsageError } from '../../support/errors.ts';
 import { parseName } from '../../support/unknown-name-error.ts';
@@ -97,7 +97,8 @@ export function parseReadOptions({ format, map, rename, timeUnit, sort, renumber
       '--no-renumber reads the file unchanged and cannot be used with --map, --rename, --time-unit or --sort.',
     );
   const fields = map && parsePairs('--map', map, 'ts=time');
-  for (const field of fields?.values() ?? []) parseName('operation field', field, FIELDS);
+  for (const field of fields?.values() ?? [])
+    if (!field.startsWith(IN_VALUE)) parseName('operation field', field, [...FIELDS, `${IN_VALUE}NAME`]);
   const words = rename && parsePairs('--rename', rename, 'put=write');
   return {
     ...(format !== undefined && { format: parseName('format', format, FORMATS) }),

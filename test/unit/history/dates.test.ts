@@ -19,6 +19,7 @@ test.each<[unknown, string]>([
   [{ $date: 1_614_834_367_025 }, '025'],
   [{ '#inst': '2021-03-04T05:06:07.025-00:00' }, '025'],
   [{ '#inst': '2021-03-04T05:06:07' }, ''],
+  ['2021-03-04 5:06:07Z', ''],
 ])('%j is an instant', (recorded, fraction) => {
   expect(parseDate(recorded)).toEqual({ seconds: SECONDS, fraction, hasZone: true });
 });

@@ -21,6 +21,14 @@ describe('a write that returns the previous value', () => {
     expect(await check(flags, ...puts, "put 'c' → 'a'", "get → 'c'")).toEqual(result(1));
   });
 
+  test.each([
+    ['b', 0],
+    ['a', 1],
+  ])('is checked in a table, whose empty result is null: %s', async (last, code) => {
+    const table = `call,return,process,f,value,result\n1,2,0,put,a,\n3,4,0,put,b,a\n5,6,0,put,c,${last}\n7,8,0,get,,c\n`;
+    expect(await checkContent('h.csv', table, '--spec', 'key-value')).toMatchObject({ code });
+  });
+
   test('may have timed out', async () => {
     const lines = ['write 1 → null', '1: write 2 times out', 'write 3 → 2'];
     expect(await check('--spec register', ...lines, 'read → 3')).toEqual(result(0, 'return the previous value'));
@@ -48,6 +56,13 @@ describe('the size of a collection', () => {
     const codes = [];
     for (const size of [0, 1, 2, 3]) codes.push((await check(`--spec ${spec}`, ...lines, `size → ${size}`)).code);
     expect(codes).toEqual([1, 0, 0, 1]);
+  });
+
+  test('hides no other violation if the search gives up', async () => {
+    const lines = ['enqueue 1', 'enqueue 2', 'size → 2'];
+    const flags = '--spec fifo-queue --steps 1';
+    expect(await check(flags, ...lines, 'dequeue → 1')).toEqual(result(2, 'because of size'));
+    expect(await check(flags, ...lines, 'dequeue → 2')).toEqual(result(1));
   });
 
   test('has a report', async () => {

@@ -157,3 +157,43 @@ describe('an unclosed bracket is reported where it opens', () => {
     ['JSON lines', `${json.join('\n')}\n`],
   ])('in %s', async (_, content) => expect(await check(content, '--spec register')).toEqual(result(254, 'line 4: ')));
 });
+
+describe('a table', () => {
+  const table = (header: string, ...rows: string[]) =>
+    `call,return,process,f,${header}\n${rows.map((row, i) => `${2 * i},${2 * i + 1},${row}\n`).join('')}`;
+
+  test('may have a mapped column that is always empty', async () => {
+    const content = table('key,value,got,at', '0,write,x,1,,', '1,write,y,1,,', '0,read,y,,,', '1,read,x,,,');
+    expect(await check(content, '--isolation sequential --map got=result,at=node')).toEqual(result(1, 'No serial order'));
+  });
+
+  test.each([
+    [60, 0],
+    [70, 1],
+  ])('may have the fields of a value in columns: balance %i', async (balance, code) => {
+    const read = (a: number, b: number) => `0,read,,,,"{""a"":${a},""b"":${b}}"`;
+    const content = table('src,dst,sum,result', read(50, 50), '0,transfer,a,b,10,', read(40, balance));
+    const map = '--map src=value.from,dst=value.to,sum=value.amount';
+    expect(await check(content, `--workload bank ${map}`)).toMatchObject({ code });
+  });
+
+  test('must quote digits that are appended as text', async () => {
+    const content = (quotes: string) =>
+      table('value,result', '0,put,<12>,', '0,append,<3>,', '0,get,,<123>').replaceAll(/[<>]/g, quotes);
+    expect(await check(content(''), '--spec key-value')).toEqual(result(254, 'that is """123"""'));
+    expect(await check(content('"""'), '--spec key-value')).toEqual(result(0, 'holds'));
+  });
+
+  test.each([
+    ['ch_1', 0],
+    ['ch_2', 1],
+  ])('tests replies with a retry after a timeout: %s', async (id, code) => {
+    const content = table(
+      'idempotencyKey,account,amount,error,result',
+      '0,charge,k,ann,"1,019.90",timeout,',
+      `1,charge,k,ann,1019.9,,"{""id"":""${id}""}"`,
+      '1,list-charges,,ann,,,"[{""idempotencyKey"":""k"",""amount"":1019.9,""id"":""ch_1""}]"',
+    );
+    expect(await check(content, '--workload payments')).toMatchObject({ code });
+  });
+});
