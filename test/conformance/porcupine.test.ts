@@ -3,6 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { checkLinearizability } from '../../src/checkers/linearizability/check-linearizability.ts';
 import type { Spec } from '../../src/checkers/linearizability/spec.ts';
 import { specOf } from '../../src/checkers/linearizability/specs/catalog.ts';
+import { expectedVerdict } from '../helpers/linearizability/labelled-histories.ts';
 import { faultOfProof } from '../helpers/linearizability/validate-certificate.ts';
 import { readHistory } from '../../src/history/read.ts';
 import { findCorpus } from '../helpers/corpora.ts';
@@ -32,7 +33,7 @@ describe("Porcupine's histories", () => {
     const history = await readHistory(`${path}/${file}`);
     const spec: Spec = { ...specOf(name === 'cas-register' ? name : 'key-value'), initial };
     const verdict = checkLinearizability(history, { spec, trustHints: true });
-    expect(verdict.verdict).toBe(linearizable ? 'holds' : 'violated');
+    expect(verdict.verdict).toBe(expectedVerdict(history, linearizable));
     expect(faultOfProof(history, spec, verdict)).toBeUndefined();
     expect(verdict.exercised['undecidedKeys']).toBeUndefined();
     if (name !== 'string-kv-append' || verdict.verdict !== 'violated') return;

@@ -109,9 +109,10 @@ function cents(amount: unknown): string {
   return countOf(Number(amount), 'cent');
 }
 
-function describeNetworkEntry({ type, amount, reference, merchant }: Fields): string {
+function describeNetworkEntry({ type, amount, reference, order, merchant }: Fields): string {
   const purpose = phrase`for ${reference} of merchant ${merchant}`;
   if (type === 'authorization') return `places a hold of ${cents(amount)} on the card ${purpose}`;
   if (type === 'void' || type === 'reversal') return `releases the hold on the card ${purpose}`;
-  return `${type === 'refund' ? 'refunds' : 'charges'} ${cents(amount)} to the card ${purpose}`;
+  if (type === 'refund') return `refunds ${cents(amount)} of ${String(order)} to the card ${purpose}`;
+  return `charges ${cents(amount)} to the card ${purpose}`;
 }

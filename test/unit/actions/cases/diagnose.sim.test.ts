@@ -17,7 +17,7 @@ test.each(TOUR)('the page of %s/%s says where the bug is', async (name, variant,
   const html = casePage(failure, system);
   const code = textOf(between(html, '<h2 id="code"', '</section>'));
   expect(code).toMatch(new RegExp(`This variant (sets |replaces \\S+ src/models/${name}/variants\\.ts:\\d+)`));
-  expect(code).toMatch(/First difference from the correct code, at [\d.]+ s .* this code .+ correct code ./);
+  expect(code).toMatch(/First difference from the correct code, at [\d:.]+ .* this code .+ correct code ./);
 
   const story = textOf(between(html, '<ol class="story-steps">', '</ol>'));
   const hasBroken = failure.run.history.observations('broken-invariant').length > 0;

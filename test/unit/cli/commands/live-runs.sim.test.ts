@@ -152,11 +152,12 @@ describe('seeds', () => {
     expect((await runCliHere(...argv, '--out', folder)).err).toContain('capcheck: api exited');
   });
 
-  test('can be resumed', async () => {
+  test('of a command are not resumed, since its code may have changed', async () => {
     let runs = 0;
     const file = exportSystem(fakeLiveSystem({ onStart: () => runs++ }));
     const argv = ['campaign', file, '--live', '--seeds=1..2', '--resume', '--out', temporaryFolder()];
-    for (const { code, err } of [await runCliHere(...argv), await runCliHere(...argv)]) expect(code, err).toBe(0);
+    expect(await runCliHere(...argv)).toMatchObject({ code: 0 });
+    expect((await runCliHere(...argv)).err).toContain('whose programs may have changed');
     expect(runs).toBe(2);
   });
 
