@@ -46,7 +46,8 @@ export function refuseVersions(columns: Columns, spec: Spec): void {
 
 /** @throws HistoryError if a number that was read seems to be a text that appends have built, as in a table's cells */
 export function refuseAppendedDigits(columns: Columns, { name }: Spec): void {
-  if (name !== 'key-value' || !columns.fNames.includes('append')) return;
+  // A history that has lists is not about texts.
+  if (name !== 'key-value' || !columns.fNames.includes('append') || columns.values.some(Array.isArray)) return;
   const numbers = { put: new Set<string>(), append: new Set<string>() };
   for (let position = 0; position < columns.length; position++) {
     const value = recordedValueAt(columns, position);

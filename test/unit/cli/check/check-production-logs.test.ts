@@ -164,7 +164,9 @@ describe('a table', () => {
 
   test('may have a mapped column that is always empty', async () => {
     const content = table('key,value,got,at', '0,write,x,1,,', '1,write,y,1,,', '0,read,y,,,', '1,read,x,,,');
-    expect(await check(content, '--isolation sequential --map got=result,at=node')).toEqual(result(1, 'No serial order'));
+    expect(await check(content, '--isolation sequential --map got=result,at=node')).toEqual(
+      result(1, 'No serial order'),
+    );
   });
 
   test.each([
