@@ -14,9 +14,9 @@ import { onHotProfile } from '../workload.ts';
 
 const NO_ANSWER = 'no gateway answered';
 /**
- * A device tries gateways one at a time until its timeouts add up to this value. It then sends to all unresponsive
- * gateways at once, every `RESEND_MICROS`. Continuing one at a time would be too slow to leave a large region, and
- * would give a gateway on a lossy link too few attempts.
+ * A device tries gateways one at a time until it has waited this long. It then sends to all unresponsive gateways at
+ * once, every `RESEND_MICROS`. Continuing one at a time would be too slow to leave a large region, and would give a
+ * gateway on a lossy link too few attempts. From then on, playback is also marked as overdue.
  */
 const IN_TURN_MICROS = 2_500_000;
 const RESEND_MICROS = 150_000;
@@ -70,18 +70,20 @@ export class Device extends Component<DeviceContext> implements Client {
   }
 
   /** Returns the gateway that answered, and its answer. Late answers count: the only reachable gateway may be slow. */
-  *#ask(message: GatewayRequest): Task<Answer | undefined> {
+  *#ask(request: GatewayRequest): Task<Answer | undefined> {
     const { gateway: fallback = this.#home, until = 0 } = this.#fallback ?? {};
     const preferred = this.host.now() < until ? fallback : this.#home;
     const gateways = serversToTry(preferred, this.knownGateways());
     const pending: (readonly [gateway: string, reply: Future<GatewayReply>])[] = [];
     const isSilent = (name: string): boolean => pending.every(([asked, reply]) => asked !== name || !reply.isDone);
     let silentMicros = 0;
+    let waitedMicros = 0;
     for (let i = 0; silentMicros < MAX_SILENCE_MICROS && i < MAX_TRIES; i++) {
+      const isUrgent = waitedMicros >= IN_TURN_MICROS;
+      const message = isUrgent && request.kind === 'play' ? { ...request, isOverdue: true } : request;
       const gateway = gateways.next().value;
       const reply = this.host.ask(gateway, message);
       pending.push([gateway, reply]);
-      const isUrgent = silentMicros >= IN_TURN_MICROS;
       const waitMicros = isUrgent ? RESEND_MICROS : GATEWAY_TRY_MICROS;
       if (isUrgent)
         for (const other of this.knownGateways().filter((name) => name !== gateway && isSilent(name)))
@@ -96,8 +98,14 @@ export class Device extends Component<DeviceContext> implements Client {
       // only for playback: other requests may depend on a service that stays down, and retrying them would delay
       // playback.
       if (reply.isDone && message.kind === 'play') silentMicros = 0;
-      if (reply.isDone) yield* this.host.sleep(backOffMicros(this.host, i, FIRST_BACK_OFF_MICROS, MAX_BACK_OFF_MICROS));
-      else silentMicros += waitMicros;
+      if (reply.isDone) {
+        const pauseMicros = backOffMicros(this.host, i, FIRST_BACK_OFF_MICROS, MAX_BACK_OFF_MICROS);
+        waitedMicros += pauseMicros;
+        yield* this.host.sleep(pauseMicros);
+      } else {
+        waitedMicros += waitMicros;
+        silentMicros += waitMicros;
+      }
     }
     return undefined;
   }

@@ -106,7 +106,7 @@ export class Gateway extends Component<GatewayContext> implements Configurable {
     if (earlier !== undefined) return (yield* this.host.wait(earlier, Infinity, 'an earlier copy')) === true;
     const admission = this.host.future<boolean>();
     this.#admissions.set(message.view, admission);
-    const isAdmitted = yield* this.#shedder.admit(message.kind);
+    const isAdmitted = yield* this.#shedder.admit(message.kind, message.isOverdue);
     this.#admissions.delete(message.view);
     admission.resolve(isAdmitted);
     return isAdmitted;

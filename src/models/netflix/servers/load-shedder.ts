@@ -30,9 +30,11 @@ export class LoadShedder extends Component<{ host: Host; config: Config }> {
   #requests = 0;
 
   /** Admits and processes a request. Returns false if the request is shed. */
-  *admit(kind: GatewayRequest['kind']): Task<boolean> {
+  *admit(kind: GatewayRequest['kind'], isOverdue = false): Task<boolean> {
     const queuedMicros = this.#requests * this.config.workMicros;
-    const isShed = sheds(kind, queuedMicros);
+    // Among requests of equal priority, admission is a lottery, which a device can lose for any length of time. So the
+    // end of the queue is kept for overdue playback.
+    const isShed = isOverdue ? queuedMicros >= GATEWAY_TRY_MICROS : sheds(kind, queuedMicros);
     const isLast = !isShed || kind !== 'play' || KINDS.every((other) => sheds(other, queuedMicros));
     this.host.always(isLast, 'playback is shed only if everything else is', () => ({ queuedMicros }));
     this.host.always(!isShed || this.#requests > 0, 'an idle gateway sheds nothing', () => ({ kind }));

@@ -9,7 +9,10 @@ export interface View {
 }
 
 /** Device → gateway: starts playback of a title. Answered once the event is durable on the bus. */
-export interface Play extends Message<'play', GatewayReply>, View {}
+export interface Play extends Message<'play', GatewayReply>, View {
+  /** Whether the device has been trying for so long that the request goes before all others. */
+  readonly isOverdue?: boolean;
+}
 
 /** Device → gateway: requests the home page of a profile. */
 export interface Browse extends Message<'browse', GatewayReply> {
