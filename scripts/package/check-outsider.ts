@@ -86,8 +86,17 @@ function outputsOf(project: Project, capcheck: Capcheck): ReadonlyMap<string, st
       .replace(/(?<=id="run-data">)[^<]+/, unpack)
       .replace(/\s*"environment": ?\{[^}]*\},/, '')
       .replaceAll(/"source":\{.*?\},(?="variants":)/g, '')
-      .replaceAll(/\+[0-9a-f]{16}|capcheck\/src\/models\/| --module systems\.ts/g, '');
+      .replaceAll(/\+[0-9a-f]{16}|(node_modules\/)?capcheck\/src\/models\/| --module systems\.ts/g, '');
   return new Map(paths.sort().map((path) => [path, read(path)]));
+}
+
+/** Shows only the first difference, because a page is one long line. */
+function assertSameText(path: string, actual: string, expected: string): void {
+  if (actual === expected) return;
+  let at = 0;
+  while (actual[at] === expected[at]) at++;
+  const around = (text: string): string => text.slice(Math.max(0, at - 100), at + 100);
+  assert.fail(`${path} differs:\n  here:    ${around(expected)}\n  outside: ${around(actual)}`);
 }
 
 const folder = mkdtempSync(join(tmpdir(), 'capcheck-outsider-'));
@@ -112,7 +121,7 @@ try {
   );
   const actual = outputsOf(outsider, using('systems.ts'));
   assert.deepEqual([...actual.keys()], [...expected.keys()]);
-  for (const [path, content] of expected) assert.ok(actual.get(path) === content, `${path} differs`);
+  for (const [path, content] of expected) assertSameText(path, actual.get(path)!, content);
   assert.equal([...actual.keys()].filter((path) => /\.shrunk\.(json|html)$/.test(path)).length, 4);
   console.log(`ok: ${actual.size} files of results, cases and pages are equal`);
 
