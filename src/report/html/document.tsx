@@ -104,6 +104,26 @@ export function ScrollTable({ caption, class: className, children }: ScrollTable
   );
 }
 
+interface TableHeadProps {
+  readonly titles: readonly string[];
+  /** The classes of the columns that have one, by title. */
+  readonly classes?: Readonly<Record<string, string>>;
+}
+
+export function TableHead({ titles, classes }: TableHeadProps): VNode {
+  return (
+    <thead>
+      <tr>
+        {titles.map((title) => (
+          <th key={title} scope="col" class={classes?.[title]}>
+            {title}
+          </th>
+        ))}
+      </tr>
+    </thead>
+  );
+}
+
 const SIGNS: Readonly<Record<VerdictKind, string>> = { holds: '✓', violated: '✕', unknown: '?', vacuous: '○' };
 
 /** A verdict as sign and word, so that colour is not the only distinction. */

@@ -1,7 +1,7 @@
 import type { VNode } from 'preact';
 import type { Plan } from '../../definition/plan.ts';
 import type { Exaggeration } from '../../definition/systems/system.ts';
-import { ScrollTable, Section } from './document.tsx';
+import { ScrollTable, Section, TableHead } from './document.tsx';
 import type { FailureCase, SystemFacts } from './report-view.ts';
 
 /**
@@ -42,14 +42,7 @@ export function Exaggerations({ rows }: { readonly rows: readonly Exaggeration[]
         an anomaly here says nothing about the real system.
       </p>
       <ScrollTable caption="Settings that make rare events frequent" class="stacked">
-        <thead>
-          <tr>
-            <th scope="col">setting</th>
-            <th scope="col">in the model</th>
-            <th scope="col">in reality</th>
-            <th scope="col">why</th>
-          </tr>
-        </thead>
+        <TableHead titles={['setting', 'in the model', 'in reality', 'why']} />
         <tbody>
           {rows.map(({ setting, value, real, reason }) => (
             <tr key={setting}>

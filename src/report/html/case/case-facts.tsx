@@ -3,7 +3,7 @@ import type { GuaranteeResult } from '../../../checkers/core/claims/claim-result
 import { findGuarantee } from '../../../checkers/core/claims/history-claim.ts';
 import { shownKind } from '../../../checkers/core/implicit-guarantees.ts';
 import { countOf, durationText, words } from '../../../history/text/plain-text.ts';
-import { ExercisedList, ScrollTable, Section, Terms, VerdictMark } from '../document.tsx';
+import { ExercisedList, ScrollTable, Section, TableHead, Terms, VerdictMark } from '../document.tsx';
 import { faultGroupOf, faultText } from '../faults.ts';
 import { type CaseView, momentText } from './case-view.ts';
 import { CitedSentence } from './cited-sentence.tsx';
@@ -69,14 +69,7 @@ export function Verdicts({ view }: { readonly view: CaseView }): VNode {
   return (
     <Section id="verdicts" title="All verdicts">
       <ScrollTable caption="Verdicts, and how often each guarantee was exercised" class="stacked">
-        <thead>
-          <tr>
-            <th scope="col">guarantee</th>
-            <th scope="col">verdict</th>
-            <th scope="col">exercised</th>
-            <th scope="col">details</th>
-          </tr>
-        </thead>
+        <TableHead titles={['guarantee', 'verdict', 'exercised', 'details']} />
         <tbody>
           {view.guarantees.map((guarantee) => (
             <tr key={guarantee.name}>

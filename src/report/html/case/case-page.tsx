@@ -4,7 +4,7 @@ import { progressNotes, progressTables } from '../../../checkers/progress/progre
 import { describeSync, type LostChanges, lostChangesOf } from '../../../history/lost-changes.ts';
 import { millisText, printable, words } from '../../../history/text/plain-text.ts';
 import { adviseOnFileSystem } from '../../../search/shrink/shrunk-from.ts';
-import { Folded, ScrollTable, Section } from '../document.tsx';
+import { Folded, ScrollTable, Section, TableHead } from '../document.tsx';
 import { Exaggerations, exaggerationsOf } from '../exaggerations.tsx';
 import { linearizationOf } from '../linearization/linearization.ts';
 import { LinearizationSection } from '../linearization/linearization-section.tsx';
@@ -165,15 +165,7 @@ function LostChangesSection({ view }: { readonly view: CaseView }): VNode | null
         <p key={advice}>{advice}</p>
       ))}
       <ScrollTable caption={`File changes that were not durable${omitted}`}>
-        <thead>
-          <tr>
-            {['time (ms)', 'host', 'file or folder', 'lost', 'why'].map((name) => (
-              <th key={name} scope="col">
-                {name}
-              </th>
-            ))}
-          </tr>
-        </thead>
+        <TableHead titles={['time (ms)', 'host', 'file or folder', 'lost', 'why']} />
         <tbody>
           {all.slice(0, MAX_ROWS).map((lost, i) => (
             <tr key={i}>
@@ -215,15 +207,7 @@ function ProgressSection({ progress }: { readonly progress: Progress }): VNode |
       ))}
       {progressTables(progress).map(({ caption, rows: [header = [], ...rows] }) => (
         <ScrollTable key={caption} caption={caption}>
-          <thead>
-            <tr>
-              {header.map((name) => (
-                <th key={name} scope="col">
-                  {name}
-                </th>
-              ))}
-            </tr>
-          </thead>
+          <TableHead titles={header} />
           <tbody>
             {rows.map(([name, ...cells]) => (
               <tr key={name}>

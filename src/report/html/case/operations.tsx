@@ -4,11 +4,12 @@ import { extraFields, extraText, OUTCOME_TEXT } from '../../../history/text/oper
 import { countOf, millisText, printable } from '../../../history/text/plain-text.ts';
 import { valueText } from '../../../history/text/values.ts';
 import { groupBy } from '../../../support/group-by.ts';
-import { ScrollTable, Section, ValueCell } from '../document.tsx';
+import { ScrollTable, Section, TableHead, ValueCell } from '../document.tsx';
 import type { CaseView } from './case-view.ts';
 import { indicesText, type OperationRow, rowsNear, rowText } from './rows.ts';
 
 const MAX_NEAR = 60;
+const TIMES = { 'from (ms)': 'number', 'to (ms)': 'number', 'time (ms)': 'number' };
 
 /** The operations around the violation as a table. The page's script adds the history and the downloads. */
 export function OperationsSection({ view }: { readonly view: CaseView }): VNode {
@@ -42,15 +43,7 @@ export function OperationTable({ rows, caption, ...shared }: OperationTableProps
   const times = shared.view.isTimed ? ['from (ms)', 'to (ms)'] : [];
   return (
     <ScrollTable caption={caption} class={shared.isNear === true ? 'operations' : 'operations history'}>
-      <thead>
-        <tr>
-          {['index', ...times, 'process', 'operation', 'outcome', 'details'].map((name) => (
-            <th key={name} scope="col" class={times.includes(name) ? 'number' : undefined}>
-              {name}
-            </th>
-          ))}
-        </tr>
-      </thead>
+      <TableHead titles={['index', ...times, 'process', 'operation', 'outcome', 'details']} classes={TIMES} />
       <tbody>
         {rows.map((row) => (
           <Row key={row.first.index} row={row} {...shared} />
@@ -145,16 +138,7 @@ function ObservationTable({ view, f, lines }: ObservationTableProps): VNode {
   return (
     <>
       <ScrollTable caption={`${f}, as recorded`} class="operations">
-        <thead>
-          <tr>
-            <th scope="col">index</th>
-            <th scope="col" class="number">
-              time (ms)
-            </th>
-            <th scope="col">server</th>
-            <th scope="col">value</th>
-          </tr>
-        </thead>
+        <TableHead titles={['index', 'time (ms)', 'server', 'value']} classes={TIMES} />
         <tbody>
           {lines.slice(0, MAX).map((line) => (
             <ObservationRow key={line.index} view={view} line={line} />

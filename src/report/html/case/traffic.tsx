@@ -6,7 +6,7 @@ import { clipped, countOf, durationText, millisText, printable } from '../../../
 import { isFields } from '../../../history/text/values.ts';
 import type { TracedMessage, TracedRun } from '../../../simulation/trace.ts';
 import { NANOS_PER_MICRO } from '../../../support/units.ts';
-import { ScrollTable, Section } from '../document.tsx';
+import { ScrollTable, Section, TableHead } from '../document.tsx';
 import { faultText } from '../faults.ts';
 import { type CaseView, causesOf } from './case-view.ts';
 
@@ -45,10 +45,10 @@ export function TrafficSection({ view }: { readonly view: CaseView }): VNode | n
   const realOutput = view.failure?.run.output;
   if (realOutput !== undefined) return <ServerOutput view={view} all={realOutput} />;
   if (view.trace === undefined) return null;
-  const letters = new Map(view.citations.cited.map(({ first, letter }) => [first.index, letter]));
+  const cited = new Set(view.citations.cited.map(({ first }) => first.index));
   const all = view.trace.messages.filter(isListed);
   const isComplete = all.length <= MAX_MESSAGES;
-  const messages = isComplete ? all : all.filter(({ operation }) => letters.has(operation)).slice(0, MAX_MESSAGES);
+  const messages = isComplete ? all : all.filter(({ operation }) => cited.has(operation)).slice(0, MAX_MESSAGES);
   const output = outputOf(view.trace);
   const files = fileRowsOf(view.trace);
   if (!all.some(({ text }) => text !== undefined) && output.length + files.length === 0) return null;
@@ -65,30 +65,12 @@ export function TrafficSection({ view }: { readonly view: CaseView }): VNode | n
       ? 'All requests and responses'
       : `The ${messages.length === MAX_MESSAGES ? 'first ' : ''}messages of the cited operations, out of ${countOf(all.length, 'message')} (shrink the case to see them all)`,
     output.length > MAX_OUTPUT_LINES
-      ? `${MAX_OUTPUT_LINES} of ${countOf(output.length, 'line')} of output, ${letters.size > 0 ? 'up to the violation' : 'up to the end'}`
+      ? `${MAX_OUTPUT_LINES} of ${countOf(output.length, 'line')} of output, ${cited.size > 0 ? 'up to the violation' : 'up to the end'}`
       : 'the output of each process',
     ...(files.length > MAX_OUTPUT_LINES ? [`${MAX_OUTPUT_LINES} of ${files.length} file operations`] : []),
     ...(files.length > 0 && files.length <= MAX_OUTPUT_LINES ? ['its file operations'] : []),
   ].join(', and ');
-  const table = (shown: readonly Row[], title: string): VNode => (
-    <ScrollTable caption={title} class="operations traffic">
-      <thead>
-        <tr>
-          <th scope="col" class="number">
-            time (ms)
-          </th>
-          <th scope="col">node</th>
-          <th scope="col">message or output</th>
-          <th scope="col">sent by</th>
-        </tr>
-      </thead>
-      <tbody>
-        {shown.map((row, i) => (
-          <TrafficRow key={i} row={row} letter={letters.get(row.operation ?? -1)} />
-        ))}
-      </tbody>
-    </ScrollTable>
-  );
+  const table = tablesOf(view, ['message or output', 'sent by']);
   // If there are very many file operations, as with a database, leave them out of the short table so that they don't
   // crowd out other rows.
   return (
@@ -106,7 +88,7 @@ export function TrafficSection({ view }: { readonly view: CaseView }): VNode | n
               LAST_ROWS,
               view,
             ),
-            letters.size > 0 ? 'Up to the violation' : 'The end of the run',
+            cited.size > 0 ? 'Up to the violation' : 'The end of the run',
           )}
           <details>
             <summary>All {countOf(rows.length, 'row')}</summary>
@@ -136,7 +118,6 @@ function ServerOutput({ view, all }: { readonly view: CaseView; readonly all: re
   const output = untilViolation(all.map(outputRow), MAX_OUTPUT_LINES, view).map((row) => {
     return { ...row, text: clipped(row.text, MAX_LINE_LENGTH) };
   });
-  const letters = new Map(view.citations.cited.map(({ first, letter }) => [first.index, letter]));
   const operations = view.citations.cited.flatMap(({ first, invocation }): readonly Row[] => {
     if (invocation === undefined) return [];
     const where = view.wording.client(first.process);
@@ -149,26 +130,7 @@ function ServerOutput({ view, all }: { readonly view: CaseView; readonly all: re
   );
   const centres = cited.length > 0 ? cited : [rows.length - 1];
   const near = rows.filter((_, i) => centres.some((centre) => Math.abs(i - centre) <= NEAR_ROWS));
-  const table = (shown: readonly Row[], caption: string): VNode => (
-    <ScrollTable caption={caption} class="operations traffic">
-      <thead>
-        <tr>
-          <th scope="col" class="number">
-            time (ms)
-          </th>
-          <th scope="col">node</th>
-          <th scope="col" colSpan={2}>
-            output or event
-          </th>
-        </tr>
-      </thead>
-      <tbody>
-        {shown.map((row, i) => (
-          <TrafficRow key={i} row={row} letter={letters.get(row.operation ?? -1)} />
-        ))}
-      </tbody>
-    </ScrollTable>
-  );
+  const table = tablesOf(view, ['output or event']);
   const lines = countOf(all.length, 'line');
   const summary =
     output.length === all.length ? `All ${lines}` : `${output.length} of ${lines}; see the "logs" folder for the rest`;
@@ -204,6 +166,24 @@ function fileRowsOf({ annotations }: TracedRun): readonly Row[] {
     const { text } = JSON.parse(value) as { text: string };
     return [{ nanos: micros * NANOS_PER_MICRO, where: node, kind: 'file', text, operation }];
   });
+}
+
+/** Returns a function that draws a table of rows. `titles` are those of the columns after the time and the node. */
+function tablesOf(
+  { citations }: CaseView,
+  titles: readonly string[],
+): (rows: readonly Row[], caption: string) => VNode {
+  const letters = new Map(citations.cited.map(({ first, letter }) => [first.index, letter]));
+  return (rows, caption) => (
+    <ScrollTable caption={caption} class="operations traffic">
+      <TableHead titles={['time (ms)', 'node', ...titles]} classes={{ 'time (ms)': 'number' }} />
+      <tbody>
+        {rows.map((row, i) => (
+          <TrafficRow key={i} row={row} letter={letters.get(row.operation ?? -1)} />
+        ))}
+      </tbody>
+    </ScrollTable>
+  );
 }
 
 function TrafficRow({ row, letter }: { readonly row: Row; readonly letter: string | undefined }): VNode {

@@ -5,7 +5,7 @@ import { operationText } from '../../../history/text/operation-text.ts';
 import { clipped, countOf, words } from '../../../history/text/plain-text.ts';
 import { found, plainValue, shownKey } from '../../../history/text/values.ts';
 import type { CaseView } from '../case/case-view.ts';
-import { ScrollTable, Section } from '../document.tsx';
+import { ScrollTable, Section, TableHead } from '../document.tsx';
 import type { OrderlessCore, PartialOrder, Prefix } from './linearization.ts';
 
 const LONGEST_SAYING = 160;
@@ -87,13 +87,7 @@ interface PrefixesProps extends Pick<OrderProps, 'about' | 'textOf'> {
 function Prefixes({ about, recorded, prefixes, textOf }: PrefixesProps): VNode {
   return (
     <ScrollTable caption={`Possible states of ${about} after each completion, over all orders`}>
-      <thead>
-        <tr>
-          <th scope="col">after this completes</th>
-          <th scope="col">{about} can be</th>
-          <th scope="col">still pending</th>
-        </tr>
-      </thead>
+      <TableHead titles={['after this completes', `${about} can be`, 'still pending']} />
       <tbody>
         {prefixes.map(({ operation, states }, i) => (
           <tr key={operation} class={states.length === 0 ? 'cited' : undefined}>

@@ -3,11 +3,10 @@ import { scaleLinear } from 'd3-scale';
 import { countLatencies, type Latencies, percentileOf } from '../../../checkers/core/claims/latencies.ts';
 import { countText, durationText, listText, words } from '../../../history/text/plain-text.ts';
 import { groupBy } from '../../../support/group-by.ts';
-import { ScrollTable, VerdictMark } from '../document.tsx';
+import { ScrollTable, Section, TableHead, VerdictMark } from '../document.tsx';
 import { round } from '../timeline/layout.ts';
 import { MIN_SAMPLE, ShareBar, ShareText } from './share.tsx';
 import { anomalyRate, type SystemCost } from './system-cost.ts';
-import { TableHead } from './table-head.tsx';
 
 interface Column {
   readonly title: string;
@@ -64,8 +63,7 @@ export function CostSection({ costs }: { readonly costs: readonly SystemCost[] }
   const hasSplit = hasPartitions(costs);
   const columns = COLUMNS.filter(({ needsPartition }) => hasSplit || !needsPartition);
   return (
-    <section aria-labelledby="availability">
-      <h2 id="availability">{costTitle(costs)}</h2>
+    <Section id="availability" title={costTitle(costs)}>
       {hasSplit && (
         <p class="quiet">
           These numbers count all requests, including those that the CAP choice does not cover. A CP system may buffer
@@ -101,7 +99,7 @@ export function CostSection({ costs }: { readonly costs: readonly SystemCost[] }
             'Anomalies are documented trade-offs, counted in the runs that cut off a client. ' +
             'Recovery is the time from the end of the partition until a cut-off client is served again, including any delay from later faults.'}
       </p>
-    </section>
+    </Section>
   );
 }
 

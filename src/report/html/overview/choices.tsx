@@ -5,11 +5,10 @@ import type { Score } from '../../../checkers/core/claims/scorecard.ts';
 import type { VerdictKind } from '../../../checkers/core/verdict.ts';
 import type { Claim } from '../../../definition/systems/claim.ts';
 import { countOf, listText } from '../../../history/text/plain-text.ts';
-import { VerdictMark } from '../document.tsx';
+import { Section, TableHead, VerdictMark } from '../document.tsx';
 import { correctRow, type ReportView, scoreOf, withOpenFailures } from '../report-view.ts';
 import { heldText } from './guarantees.tsx';
 import { MIN_SAMPLE } from './share.tsx';
-import { TableHead } from './table-head.tsx';
 
 interface Row extends ChoiceResult {
   readonly name: string;
@@ -47,8 +46,7 @@ export function ChoiceSection({ view }: { readonly view: ReportView }): VNode | 
   const rows = collectRows(view);
   if (rows.length === 0) return null;
   return (
-    <section aria-labelledby="choices">
-      <h2 id="choices">Did it keep its CAP choice?</h2>
+    <Section id="choices" title="Did it keep its CAP choice?">
       <p class="quiet">
         When the network is partitioned, a CP system stays consistent: the side with a minority of its servers refuses
         requests, and the majority serves them. An AP system stays available: every side answers, possibly with outdated
@@ -67,7 +65,7 @@ export function ChoiceSection({ view }: { readonly view: ReportView }): VNode | 
         Each measurement counts only the operations listed below it. The verdict covers all guarantees of the system,
         including consistency and convergence. It is vacuous if no request tested the choice.
       </p>
-    </section>
+    </Section>
   );
 }
 

@@ -4,9 +4,8 @@ import type { VerdictKind } from '../../../checkers/core/verdict.ts';
 import { countOf, countText, partOf, words } from '../../../history/text/plain-text.ts';
 import type { RunResult } from '../../../search/plans/run-result.ts';
 import { groupBy } from '../../../support/group-by.ts';
-import { ScrollTable, VerdictMark } from '../document.tsx';
+import { ScrollTable, Section, TableHead, VerdictMark } from '../document.tsx';
 import type { OtherRuns } from '../report-view.ts';
-import { TableHead } from './table-head.tsx';
 
 interface ComparedProps {
   readonly results: readonly RunResult[];
@@ -17,8 +16,7 @@ interface ComparedProps {
 export function ComparedSection({ results, other }: ComparedProps): VNode {
   const { common, onlyHere, onlyThere, differences } = compareRuns(results, other.results);
   return (
-    <section aria-labelledby="compared">
-      <h2 id="compared">Compared with {other.name}</h2>
+    <Section id="compared" title={`Compared with ${other.name}`}>
       <p class="quiet">
         {countOf(other.results.length, 'run')} in that report, {countOf(results.length, 'run')} in this one;{' '}
         {countOf(common, 'setting')} (system, variant and faults) in common.{' '}
@@ -47,7 +45,7 @@ export function ComparedSection({ results, other }: ComparedProps): VNode {
       )}
       <Only title="Only in this report" settings={onlyHere} />
       <Only title="Only in the other report" settings={onlyThere} />
-    </section>
+    </Section>
   );
 }
 

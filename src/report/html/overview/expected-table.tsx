@@ -4,9 +4,8 @@ import { propertyOf } from '../../../checkers/core/claims/properties.ts';
 import { countOf, countText, partOf, words } from '../../../history/text/plain-text.ts';
 import type { RunResult } from '../../../search/plans/run-result.ts';
 import { replayCommandOf } from '../../reporters/text/reproduce.ts';
-import { OtherCodeMark, ScrollTable } from '../document.tsx';
+import { OtherCodeMark, ScrollTable, TableHead } from '../document.tsx';
 import { type CaseLink, isViolated, type ReportView, type OverviewRow, type SystemFacts } from '../report-view.ts';
-import { TableHead } from './table-head.tsx';
 
 /** A variant or a fault outside the fault model, which must violate a guarantee. */
 export interface Expected {

@@ -4,7 +4,7 @@ import type { RunResult } from '../../../search/plans/run-result.ts';
 import { groupBy } from '../../../support/group-by.ts';
 import { caseCommand } from '../../command-line.ts';
 import { witnessOf } from '../case/case-view.ts';
-import { OtherCodeMark } from '../document.tsx';
+import { OtherCodeMark, Section } from '../document.tsx';
 import { type CaseLink, correctRow, isBug, isViolated, type ReportView, VERDICT_OF_STATUS } from '../report-view.ts';
 
 const SHOWN = 4;
@@ -20,8 +20,7 @@ export function FailureList({ view }: { readonly view: ReportView }): VNode | nu
   const clean = view.cases.filter(({ result }) => isBug(result) && !isViolated(result));
   if (!hasFailureList(view)) return null;
   return (
-    <section aria-labelledby="failures">
-      <h2 id="failures">Failures within the fault model</h2>
+    <Section id="failures" title="Failures within the fault model">
       {groups.length === 0 && <p>None.</p>}
       {groups.map((group) => (
         <GroupOfFailures key={group.title} view={view} group={group} />
@@ -40,7 +39,7 @@ export function FailureList({ view }: { readonly view: ReportView }): VNode | nu
           .
         </p>
       )}
-    </section>
+    </Section>
   );
 }
 

@@ -6,10 +6,9 @@ import { partialScore, type Score, scoreRuns, describeRuns } from '../../../chec
 import type { Claim } from '../../../definition/systems/claim.ts';
 import { countOf, words } from '../../../history/text/plain-text.ts';
 import { replayCommandOf } from '../../reporters/text/reproduce.ts';
-import { ExercisedList, ScrollTable, Terms, VerdictMark } from '../document.tsx';
+import { ExercisedList, ScrollTable, Section, TableHead, Terms, VerdictMark } from '../document.tsx';
 import { describeClientView } from '../faults.ts';
 import { correctRow, type ReportView, scoreOf } from '../report-view.ts';
-import { TableHead } from './table-head.tsx';
 
 /** Each guarantee of the view's only system, with its meaning, its verdict, and how often it was exercised. */
 export function Guarantees({ view }: { readonly view: ReportView }): VNode {
@@ -23,8 +22,7 @@ export function Guarantees({ view }: { readonly view: ReportView }): VNode {
     }))
     .filter(({ names }) => names.length > 0);
   return (
-    <section aria-labelledby="guarantees">
-      <h2 id="guarantees">Guarantees</h2>
+    <Section id="guarantees" title="Guarantees">
       <p class="quiet">
         A guarantee is vacuous in a run that never tested it. Black-box checks use only what clients saw. White-box
         checks also use what servers recorded.
@@ -47,7 +45,7 @@ export function Guarantees({ view }: { readonly view: ReportView }): VNode {
         ))}
       </ScrollTable>
       <Notes view={view} />
-    </section>
+    </Section>
   );
 }
 

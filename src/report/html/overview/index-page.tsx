@@ -1,5 +1,6 @@
 import type { VNode } from 'preact';
 import { countOf, listText, partOf } from '../../../history/text/plain-text.ts';
+import { Section } from '../document.tsx';
 import { documentText } from '../page-html.ts';
 import { isBug, isViolated, openFailures, type ReportView, type RunGroups } from '../report-view.ts';
 import { CostSection, costTitle } from './availability-cost.tsx';
@@ -65,7 +66,7 @@ function NotTested({ view }: { readonly view: ReportView }): VNode | null {
   return lists.length === 0 ? null : <p class="quiet">Not tested: {lists.join('; ')}.</p>;
 }
 
-interface Section {
+interface ListedSection {
   /** The id of an element in the section's content. */
   readonly id: string;
   readonly title: string;
@@ -73,7 +74,7 @@ interface Section {
 }
 
 /** The verdict, the anomalies and the system comparisons. All other details are on the per-system pages. */
-function sectionsOf(view: ReportView): readonly Section[] {
+function sectionsOf(view: ReportView): readonly ListedSection[] {
   const {
     names,
     groups,
@@ -107,14 +108,13 @@ function sectionsOf(view: ReportView): readonly Section[] {
 
 function MeantToBreak({ variants, steps }: Readonly<Record<'variants' | 'steps', readonly Expected[]>>): VNode {
   return (
-    <section aria-labelledby="expected">
-      <h2 id="expected">Anomalies that the checks caught</h2>
+    <Section id="expected" title="Anomalies that the checks caught">
       <p class="quiet">
         These runs have an injected bug or a fault outside the fault model, so they are expected to fail.
       </p>
       {variants.length > 0 && <ExpectedTable caption="Injected bugs" kind="bug" rows={variants} />}
       {steps.length > 0 && <ExpectedTable caption="Outside the fault model" kind="fault" rows={steps} />}
-    </section>
+    </Section>
   );
 }
 

@@ -2,9 +2,19 @@ import type { VNode } from 'preact';
 import { countOf, countText, listText, words } from '../../../history/text/plain-text.ts';
 import type { BoundaryRow } from '../../../search/campaign/boundary.ts';
 import { groupBy } from '../../../support/group-by.ts';
-import { ScrollTable } from '../document.tsx';
+import { ScrollTable, Section, TableHead } from '../document.tsx';
 import type { RecallSummary } from '../report-view.ts';
-import { TableHead } from './table-head.tsx';
+
+const RECALL_TITLES = [
+  'bug',
+  'expected violation',
+  'faults',
+  'found in',
+  'detections per 100 runs',
+  'seeds until found (median)',
+  'faults after shrinking',
+  'operations after shrinking',
+];
 
 /** The recall of each variant: number of successful ranges, seeds until detection, and size after shrinking. */
 export function RecallTable({ recall }: { readonly recall: RecallSummary }): VNode {
@@ -15,8 +25,7 @@ export function RecallTable({ recall }: { readonly recall: RecallSummary }): VNo
   const accused = correct.filter(({ violatedSeeds }) => violatedSeeds.length > 0);
   const runs = correct.reduce((sum, one) => sum + one.runs, 0);
   return (
-    <section aria-labelledby="recall">
-      <h2 id="recall">Recall</h2>
+    <Section id="recall" title="Recall">
       <p class="quiet">
         capcheck searched for each injected bug in {countOf(effort.ranges, 'range')} of at most{' '}
         {countOf(effort.seeds, 'seed')}, with code version {codeVersion}.{' '}
@@ -30,22 +39,7 @@ export function RecallTable({ recall }: { readonly recall: RecallSummary }): VNo
           : `Violations were reported for correct systems: ${listText([...new Set(accused.map(({ system }) => system))])}.`}
       </p>
       <ScrollTable caption="Detection of injected bugs" class="numbers">
-        <thead>
-          <tr>
-            <th scope="col">bug</th>
-            <th scope="col" class="name">
-              expected violation
-            </th>
-            <th scope="col" class="name">
-              faults
-            </th>
-            <th scope="col">found in</th>
-            <th scope="col">detections per 100 runs</th>
-            <th scope="col">seeds until found (median)</th>
-            <th scope="col">faults after shrinking</th>
-            <th scope="col">operations after shrinking</th>
-          </tr>
-        </thead>
+        <TableHead titles={RECALL_TITLES} classes={{ 'expected violation': 'name', faults: 'name' }} />
         <tbody>
           {variants.map((row) => (
             <tr key={`${row.system} ${row.variant}`} data-filter={`${row.system} ${row.variant} ${row.guarantee}`}>
@@ -71,7 +65,7 @@ export function RecallTable({ recall }: { readonly recall: RecallSummary }): VNo
           ))}
         </tbody>
       </ScrollTable>
-    </section>
+    </Section>
   );
 }
 
@@ -82,8 +76,7 @@ function medianText(median: number | null): string {
 /** Violations within and outside the fault model, by guarantee. */
 export function BoundaryTable({ rows }: { readonly rows: readonly BoundaryRow[] }): VNode {
   return (
-    <section aria-labelledby="boundary">
-      <h2 id="boundary">Faults that break each guarantee</h2>
+    <Section id="boundary" title="Faults that break each guarantee">
       <p class="quiet">
         The number of runs that violated each guarantee. Within the fault model there must be none. Outside it, the
         outlined guarantee must be violated, and others may be.
@@ -91,7 +84,7 @@ export function BoundaryTable({ rows }: { readonly rows: readonly BoundaryRow[] 
       {[...groupBy(rows, ({ system }) => system)].map(([system, own]) => (
         <SystemBoundary key={system} system={system} rows={own} />
       ))}
-    </section>
+    </Section>
   );
 }
 

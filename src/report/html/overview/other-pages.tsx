@@ -1,11 +1,11 @@
 import type { VNode } from 'preact';
 import { countOf } from '../../../history/text/plain-text.ts';
+import { Section } from '../document.tsx';
 
 /** Links to the pages in the report's folder that belong to none of its rows. */
 export function OtherPages({ paths }: { readonly paths: readonly string[] }): VNode {
   return (
-    <section aria-labelledby="other-pages">
-      <h2 id="other-pages">Other pages</h2>
+    <Section id="other-pages" title="Other pages">
       <details>
         <summary>
           {countOf(paths.length, 'page')} of checked histories, replays, explanations and earlier runs, possibly of
@@ -19,6 +19,6 @@ export function OtherPages({ paths }: { readonly paths: readonly string[] }): VN
           ))}
         </ul>
       </details>
-    </section>
+    </Section>
   );
 }

@@ -8,7 +8,7 @@ import { countOf, countText, durationText, listText, words } from '../../../hist
 import type { RunResult } from '../../../search/plans/run-result.ts';
 import { groupBy } from '../../../support/group-by.ts';
 import { type CaseView, caseViewOf } from '../case/case-view.ts';
-import { CapMark, ScrollTable, VerdictMark } from '../document.tsx';
+import { CapMark, ScrollTable, Section, TableHead, VerdictMark } from '../document.tsx';
 import { Exaggerations, exaggerationsOf } from '../exaggerations.tsx';
 import { documentText } from '../page-html.ts';
 import { TimeScale } from '../plots/frame.tsx';
@@ -21,7 +21,6 @@ import { FailureList } from './failures.tsx';
 import { Guarantees } from './guarantees.tsx';
 import { MIN_SAMPLE, ShareText } from './share.tsx';
 import { costsOf } from './system-cost.ts';
-import { TableHead } from './table-head.tsx';
 
 /** Renders one system's page as HTML. */
 export function systemPage(report: ReportView, name: string): string {
@@ -65,16 +64,14 @@ export function systemPage(report: ReportView, name: string): string {
       <Exaggerations rows={exaggerations} />
       <Incidents view={view} />
       {variants.length > 0 && (
-        <section aria-labelledby="variants">
-          <h2 id="variants">Variants</h2>
+        <Section id="variants" title="Variants">
           <ExpectedTable caption="Variants of the system, each with one injected bug" kind="bug" rows={variants} />
-        </section>
+        </Section>
       )}
       {steps.length > 0 && (
-        <section aria-labelledby="outside-fault-model">
-          <h2 id="outside-fault-model">Outside the fault model</h2>
+        <Section id="outside-fault-model" title="Outside the fault model">
           <ExpectedTable caption="Faults that the system does not claim to tolerate" kind="fault" rows={steps} />
-        </section>
+        </Section>
       )}
       <CoverageTable results={view.groups.correct} />
     </main>,
@@ -91,8 +88,7 @@ function onlyOf(view: ReportView, name: string): ReportView {
 function FaultModelFacts({ claim }: { readonly claim: Claim }): VNode {
   const { faultModel, recoveryMicros } = claim;
   return (
-    <section aria-labelledby="faultModel">
-      <h2 id="faultModel">Fault model</h2>
+    <Section id="faultModel" title="Fault model">
       <p>
         The system must tolerate {listText(faultModel.faults.map(words)) || 'no faults'}. After all faults end, it has{' '}
         {durationText(recoveryMicros)} to recover.
@@ -114,7 +110,7 @@ function FaultModelFacts({ claim }: { readonly claim: Claim }): VNode {
           </li>
         )}
       </ul>
-    </section>
+    </Section>
   );
 }
 
@@ -134,25 +130,16 @@ function TradeoffTable({ view }: { readonly view: ReportView }): VNode | null {
   });
   if (rows.length === 0) return null;
   return (
-    <section aria-labelledby="tradeoffs">
-      <h2 id="tradeoffs">Documented trade-offs</h2>
+    <Section id="tradeoffs" title="Documented trade-offs">
       <p class="quiet">
         Properties that a system gives up by design. They are measured, and never fail a run. Samples of fewer than{' '}
         {MIN_SAMPLE} have no percentage.
       </p>
       <ScrollTable caption="Trade-offs observed within the fault model" class="numbers stacked">
-        <thead>
-          <tr>
-            <th scope="col" class="name">
-              trade-off
-            </th>
-            <th scope="col">with faults</th>
-            <th scope="col">without faults</th>
-            <th scope="col" class="prose">
-              what is counted
-            </th>
-          </tr>
-        </thead>
+        <TableHead
+          titles={['trade-off', 'with faults', 'without faults', 'what is counted']}
+          classes={{ 'trade-off': 'name', 'what is counted': 'prose' }}
+        />
         <tbody>
           {rows.map(({ system, name, faulty, faultFree }) => (
             <tr key={`${system} ${name}`}>
@@ -164,7 +151,7 @@ function TradeoffTable({ view }: { readonly view: ReportView }): VNode | null {
           ))}
         </tbody>
       </ScrollTable>
-    </section>
+    </Section>
   );
 }
 
@@ -195,13 +182,12 @@ function Incidents({ view }: { readonly view: ReportView }): VNode | null {
   });
   if (pairs.length === 0) return null;
   return (
-    <section aria-labelledby="incidents">
-      <h2 id="incidents">Incidents, before and after the fix</h2>
+    <Section id="incidents" title="Incidents, before and after the fix">
       <p class="quiet">Both runs of an incident use the same requests and faults. Shaded bands mark faults.</p>
       {pairs.map((pair) => (
         <Incident key={pair.buggy.page} view={view} {...pair} />
       ))}
-    </section>
+    </Section>
   );
 }
 
@@ -262,8 +248,7 @@ function CoverageTable({ results }: { readonly results: readonly RunResult[] }):
   const marks = tallyCoverage(results);
   if (marks.length === 0) return null;
   return (
-    <section aria-labelledby="coverage">
-      <h2 id="coverage">Coverage marks</h2>
+    <Section id="coverage" title="Coverage marks">
       <p class="quiet">The verdicts say nothing about a code path that no run reached.</p>
       <ScrollTable caption="Rare code paths and how often the runs reached them" class="numbers">
         <TableHead titles={['mark', 'hits', `runs (of ${countText(results.length)})`]} />
@@ -277,7 +262,7 @@ function CoverageTable({ results }: { readonly results: readonly RunResult[] }):
           ))}
         </tbody>
       </ScrollTable>
-    </section>
+    </Section>
   );
 }
 
