@@ -57,7 +57,6 @@ button, select, input { font: inherit; font-size: .875rem; color: inherit; backg
 button { cursor: pointer; }
 button:hover { background: var(--raised); }
 button:focus-visible, select:focus-visible, input:focus-visible { outline: 2px solid var(--focus); outline-offset: 2px; }
-button.link { border: 0; padding: 0; background: none; color: var(--link); text-decoration: underline; text-underline-offset: .15em; font-variant-numeric: tabular-nums; }
 .opening { display: grid; grid-template-columns: minmax(0, 1fr) 19rem; gap: 1rem 3rem; align-items: start; }
 .card { display: grid; grid-template-columns: auto minmax(0, 1fr); gap: .3rem 1rem; margin: 1.25rem 0 0; padding: .9rem 1rem; background: var(--raised); border-radius: 6px; font-size: .9rem; }
 .card dt { color: var(--quiet); }
@@ -65,7 +64,7 @@ button.link { border: 0; padding: 0; background: none; color: var(--link); text-
 .code-version { font: .8rem/1.6 ui-monospace, "SF Mono", Menlo, Consolas, monospace; }
 .place { color: var(--quiet); }
 .change p, p.change { max-width: none; }
-.change summary, .help summary { font-size: .9rem; padding: .1rem 0; }
+.change summary { font-size: .9rem; padding: .1rem 0; }
 pre.listing { margin: .4rem 0; padding: .5rem .8rem; background: var(--raised); border-radius: 4px; line-height: 1.3; }
 .listing code { overflow-wrap: normal; }
 .listing [data-line]::before { content: attr(data-line); display: inline-block; min-width: 3ch; margin-right: 2ch; text-align: right; color: var(--quiet); }
@@ -112,8 +111,8 @@ summary { cursor: pointer; padding: .35rem 0; color: var(--link); }
 @media (max-width: 40rem) {
   main { padding: 1rem 1rem 4rem; }
   h1.sentence { font-size: 1.4rem; }
-  button:not(.link), select, input[type="search"] { min-height: 2.5rem; min-width: 2.5rem; }
-  .filters fieldset label, .kinds label { display: inline-flex; align-items: center; min-height: 2.5rem; }
+  button, select, input[type="search"] { min-height: 2.5rem; min-width: 2.5rem; }
+  .filters fieldset label { display: inline-flex; align-items: center; min-height: 2.5rem; }
   .facts > div, .difference { grid-template-columns: minmax(0, 1fr); gap: 0; }
 }
 @media print {
@@ -178,9 +177,6 @@ th.wide { min-width: 15rem; max-width: 24rem; }
 .verdict.unknown { color: var(--info); }
 .verdict.vacuous { color: var(--quiet); }
 .strength { font-size: .78rem; line-height: 1.4; color: var(--quiet); }
-td:has(ul.inline) { min-width: 13rem; }
-ul.inline { list-style: none; margin: 0; padding: 0; max-width: none; }
-table ul.inline li { display: inline-block; margin-right: .9em; white-space: nowrap; }
 .operations { font-size: .85rem; }
 .operations th, .operations td { padding-right: .8rem; }
 .operations tbody th { white-space: nowrap; font-variant-numeric: tabular-nums; font-weight: 400; }
@@ -218,8 +214,6 @@ const TIMELINE = `
 .pin-facts dd { margin: 0; overflow-wrap: anywhere; white-space: pre-line; max-height: 14rem; overflow-y: auto; }
 .messages { font-size: .85rem; max-height: 18rem; overflow-y: auto; max-width: none; }
 #history-place .scroll { max-height: 32rem; overflow: auto; border-bottom: 1px solid var(--rule); }
-.kinds label { display: inline-block; margin: 0 1rem .2rem 0; font-size: .875rem; }
-.tools input[type="range"] { flex: 1 1 10rem; max-width: 24rem; padding: 0; }
 .cycle .edge path { fill: none; stroke: var(--bad); stroke-width: 1.5; }
 .cycle marker path { fill: var(--bad); }
 .cycle .edge text { paint-order: stroke; stroke: var(--ground); stroke-width: 5px; }
@@ -277,9 +271,6 @@ svg .detail, svg .tick { fill: var(--quiet); }
 .fading-to { stop-color: var(--info); stop-opacity: 0; }
 .legend { display: flex; flex-wrap: wrap; gap: .2rem 1.4rem; list-style: none; padding: 0; font-size: .85rem; color: var(--quiet); max-width: none; }
 .legend li { display: flex; align-items: center; gap: .45rem; }
-.key { list-style: none; padding: 0; font-size: .9rem; max-width: none; }
-.key li { margin: .25rem 0; padding-left: 2rem; text-indent: -2rem; }
-.key .letter { text-indent: 0; }
 @media print { .timeline { max-height: none; } }
 `;
 

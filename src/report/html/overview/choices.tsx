@@ -16,20 +16,20 @@ interface Row extends ChoiceResult {
   readonly score: Score;
 }
 
-/** The correct systems that state a choice. */
-function collectRows(view: ReportView): readonly Row[] {
-  return view.names.flatMap((name): readonly Row[] => {
-    const claim = view.factsOf(name)?.claim;
-    const score = scoreOf(view, name);
-    return claim?.cap === undefined || score.runs === 0 ? [] : [{ name, claim, score, ...checkChoice(claim, score) }];
-  });
+/** Undefined if a system states no choice, or its correct code was not run. */
+function rowOf(view: ReportView, name: string): Row | undefined {
+  const claim = view.factsOf(name)?.claim;
+  const score = scoreOf(view, name);
+  return claim?.cap === undefined || score.runs === 0
+    ? undefined
+    : { name, claim, score, ...checkChoice(claim, score) };
 }
 
 /** Undefined if a system states no choice, or was not run. */
 export function choiceVerdict(view: ReportView, name: string): VerdictKind | undefined {
   if (view.factsOf(name)?.claim.cap === undefined) return undefined;
   const choice = correctRow(view, name)?.choice;
-  return choice ? withOpenFailures(view, name, choice) : collectRows({ ...view, names: [name] })[0]?.verdict;
+  return choice ? withOpenFailures(view, name, choice) : rowOf(view, name)?.verdict;
 }
 
 /** Such as `All 3 systems kept their CAP choice.` Undefined unless all did. */
@@ -43,8 +43,8 @@ export function choiceSentence(view: ReportView): string | undefined {
 
 /** A system's choice, its scope, what was measured, and the verdict. */
 export function ChoiceSection({ view }: { readonly view: ReportView }): VNode | null {
-  const rows = collectRows(view);
-  if (rows.length === 0) return null;
+  const row = rowOf(view, view.names[0]!);
+  if (row === undefined) return null;
   return (
     <Section id="choices" title="Did it keep its CAP choice?">
       <p class="quiet">
@@ -56,9 +56,7 @@ export function ChoiceSection({ view }: { readonly view: ReportView }): VNode | 
         <caption>Runs without injected bugs, within the fault model</caption>
         <TableHead titles={['choice', 'scope', 'measured', 'verdict']} />
         <tbody>
-          {rows.map((row) => (
-            <ChoiceRow key={row.name} row={row} />
-          ))}
+          <ChoiceRow row={row} />
         </tbody>
       </table>
       <p class="quiet">

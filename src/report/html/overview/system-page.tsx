@@ -1,10 +1,10 @@
 import type { VNode } from 'preact';
-import type { TradeoffMeasure } from '../../../checkers/core/claims/claim-result.ts';
 import { scoreRuns } from '../../../checkers/core/claims/scorecard.ts';
 import { finalPhaseStart } from '../../../checkers/core/cluster/phases.ts';
 import type { Claim } from '../../../definition/systems/claim.ts';
 import { canonicalText } from '../../../history/canonical.ts';
 import { countOf, countText, durationText, listText, words } from '../../../history/text/plain-text.ts';
+import { countMarks } from '../../../search/campaign/mark-counts.ts';
 import type { RunResult } from '../../../search/plans/run-result.ts';
 import { groupBy } from '../../../support/group-by.ts';
 import { type CaseView, caseViewOf } from '../case/case-view.ts';
@@ -116,19 +116,14 @@ function FaultModelFacts({ claim }: { readonly claim: Claim }): VNode {
 
 /** The documented trade-offs of a system, with and without faults. They are neither a pass nor a failure. */
 function TradeoffTable({ view }: { readonly view: ReportView }): VNode | null {
-  const rows = view.names.flatMap((system) => {
-    const results = view.groups.correct.filter((result) => result.system === system);
-    const isFaultFree = ({ faults }: (typeof results)[number]): boolean => faults.length === 0;
-    const faulty = scoreRuns(results.filter((result) => !isFaultFree(result))).tradeoffs;
-    const faultFree = scoreRuns(results.filter(isFaultFree)).tradeoffs;
-    return scoreRuns(results).tradeoffs.map(({ name }) => ({
-      system,
-      name,
-      faulty: faulty.find((measure) => measure.name === name),
-      faultFree: faultFree.find((measure) => measure.name === name),
-    }));
-  });
-  if (rows.length === 0) return null;
+  const { correct } = view.groups;
+  const { tradeoffs } = scoreRuns(correct);
+  if (tradeoffs.length === 0) return null;
+  const claim = view.factsOf(view.names[0]!)?.claim;
+  const columns = {
+    'with faults': scoreRuns(correct.filter(({ faults }) => faults.length > 0)),
+    'without faults': scoreRuns(correct.filter(({ faults }) => faults.length === 0)),
+  };
   return (
     <Section id="tradeoffs" title="Documented trade-offs">
       <p class="quiet">
@@ -141,31 +136,23 @@ function TradeoffTable({ view }: { readonly view: ReportView }): VNode | null {
           classes={{ 'trade-off': 'name', 'what is counted': 'prose' }}
         />
         <tbody>
-          {rows.map(({ system, name, faulty, faultFree }) => (
-            <tr key={`${system} ${name}`}>
+          {tradeoffs.map(({ name }) => (
+            <tr key={name}>
               <th scope="row">{words(name)}</th>
-              <MeasureCell label="with faults" measure={faulty} />
-              <MeasureCell label="without faults" measure={faultFree} />
-              <td class="prose">{view.factsOf(system)?.claim.tradeoffs.find((one) => one.name === name)?.meaning}</td>
+              {Object.entries(columns).map(([label, score]) => {
+                const measure = score.tradeoffs.find((one) => one.name === name);
+                return (
+                  <td key={label} data-label={label}>
+                    {measure === undefined ? <span class="quiet">not run</span> : <ShareText share={measure} />}
+                  </td>
+                );
+              })}
+              <td class="prose">{claim?.tradeoffs.find((one) => one.name === name)?.meaning}</td>
             </tr>
           ))}
         </tbody>
       </ScrollTable>
     </Section>
-  );
-}
-
-function MeasureCell({
-  label,
-  measure,
-}: {
-  readonly label: string;
-  readonly measure: TradeoffMeasure | undefined;
-}): VNode {
-  return (
-    <td data-label={label}>
-      {measure === undefined ? <span class="quiet">not run</span> : <ShareText share={measure} />}
-    </td>
   );
 }
 
@@ -245,7 +232,7 @@ function endOfLoad({ history, faults }: CaseView): number {
 
 /** Coverage marks of a system, with the number of hits. */
 function CoverageTable({ results }: { readonly results: readonly RunResult[] }): VNode | null {
-  const marks = tallyCoverage(results);
+  const marks = countMarks(results);
   if (marks.length === 0) return null;
   return (
     <Section id="coverage" title="Coverage marks">
@@ -253,10 +240,10 @@ function CoverageTable({ results }: { readonly results: readonly RunResult[] }):
       <ScrollTable caption="Rare code paths and how often the runs reached them" class="numbers">
         <TableHead titles={['mark', 'hits', `runs (of ${countText(results.length)})`]} />
         <tbody>
-          {marks.map(({ name, count, runs }) => (
+          {marks.map(({ name, times, runs }) => (
             <tr key={name}>
               <th scope="row">{name}</th>
-              <td>{count === 0 ? <strong class="bad">never</strong> : countText(count)}</td>
+              <td>{times === 0 ? <strong class="bad">never</strong> : countText(times)}</td>
               <td>{countText(runs)}</td>
             </tr>
           ))}
@@ -264,12 +251,4 @@ function CoverageTable({ results }: { readonly results: readonly RunResult[] }):
       </ScrollTable>
     </Section>
   );
-}
-
-/** The hits of each mark, and the number of runs that had any, sorted by name. Marks without hits have the count 0. */
-function tallyCoverage(results: readonly RunResult[]): readonly { name: string; count: number; runs: number }[] {
-  return [...new Set(results.flatMap(({ coverage }) => Object.keys(coverage)))].sort().map((name) => {
-    const hits = results.map(({ coverage }) => coverage[name] ?? 0).filter((count) => count > 0);
-    return { name, count: hits.reduce((sum, count) => sum + count, 0), runs: hits.length };
-  });
 }
