@@ -6,7 +6,7 @@ import { clipped, countOf, words } from '../../../history/text/plain-text.ts';
 import { found, plainValue, shownKey } from '../../../history/text/values.ts';
 import type { CaseView } from '../case/case-view.ts';
 import { ScrollTable, Section, TableHead } from '../document.tsx';
-import type { OrderlessCore, PartialOrder, Prefix } from './linearization.ts';
+import { type OrderlessCore, type PartialOrder, pointsOf, type Prefix } from './linearization.ts';
 
 const LONGEST_SAYING = 160;
 
@@ -163,7 +163,12 @@ function OrderPicture({ core: { operations }, order, textOf }: PictureProps): VN
     LEFT + MOMENT * (moment === undefined ? end : moments.indexOf(moment));
   const labelEnds = operations.map(({ call }, i) => at(call) + Math.ceil(LETTER * Math.min(textOf(i).length, LONGEST)));
   const width = Math.max(at(undefined), ...labelEnds) + LEFT;
-  const points = pointsIn(operations, order, moments);
+  // The axis of this picture counts pixels instead of nanoseconds.
+  const bars = order.steps.map(({ operation: index }) => {
+    const { call, ret } = operations[index]!;
+    return { index, fromNanos: at(call), toNanos: at(ret) };
+  });
+  const points = pointsOf(bars, at(undefined));
   const stuck = new Set(order.blocked.map(({ operation }) => operation));
   return (
     <div class="scroll" role="region" aria-label="Order of operations" tabindex={0}>
@@ -186,10 +191,10 @@ function OrderPicture({ core: { operations }, order, textOf }: PictureProps): VN
             </g>
           );
         })}
-        {points.map(({ operation, moment }, i) => (
+        {points.map(({ index: operation, nanos: x }, i) => (
           <g key={operation} class="point">
-            <circle cx={LEFT + MOMENT * moment} cy={ROW * operation + 20 + BAR / 2} r={8} />
-            <text x={LEFT + MOMENT * moment} y={ROW * operation + 20 + BAR / 2 + 4} text-anchor="middle">
+            <circle cx={x} cy={ROW * operation + 20 + BAR / 2} r={8} />
+            <text x={x} y={ROW * operation + 20 + BAR / 2 + 4} text-anchor="middle">
               {i + 1}
             </text>
           </g>
@@ -197,32 +202,4 @@ function OrderPicture({ core: { operations }, order, textOf }: PictureProps): VN
       </svg>
     </div>
   );
-}
-
-interface PlacedPoint {
-  readonly operation: number;
-  /** The position on the axis, as an event index. Fractional values fall between two events. */
-  readonly moment: number;
-}
-
-/** Places the linearization points of an order one at a time, each within its operation's bar. */
-function pointsIn(
-  operations: Core['operations'],
-  { steps }: PartialOrder,
-  moments: readonly number[],
-): readonly PlacedPoint[] {
-  const latest = (i: number): number =>
-    Math.min(
-      ...steps.slice(i).map(({ operation }) => {
-        const ret = operations[operation]?.ret;
-        return ret === undefined ? moments.length : moments.indexOf(ret);
-      }),
-    );
-  let now = 0;
-  return steps.map(({ operation }, i) => {
-    now = Math.max(now, moments.indexOf(operations[operation]?.call ?? 0));
-    const until = Math.max(now, latest(i));
-    now += (until - now) / (steps.length - i + 1);
-    return { operation, moment: now };
-  });
 }
