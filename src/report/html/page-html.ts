@@ -1,9 +1,9 @@
 // Turns the content of pages into HTML files. This needs Node; the content itself can also be rendered in a browser.
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
-import { deflateRawSync, inflateRawSync } from 'node:zlib';
+import { deflateRawSync } from 'node:zlib';
 import type { ComponentChildren } from 'preact';
-import { parseJson, stringifyJson } from '../../history/json/exact-json.ts';
+import { stringifyJson } from '../../history/json/exact-json.ts';
 import { packageFile } from '../../support/package-files.ts';
 import { caseContent, historyContent, type PageContent } from './case/case-page.tsx';
 import { type PageAssets, renderDocument } from './document.tsx';
@@ -33,11 +33,6 @@ function htmlOf({ title, body, data }: PageContent): string {
   // Use a moderate compression level. On a long history, level 9 takes over 30 times as long and saves only 7%.
   const packed = data && deflateRawSync(stringifyJson(data), { level: 4 }).toString('base64');
   return renderDocument(pageAssets(), title, body, packed);
-}
-
-/** Unpacks the data of a page. */
-export function decompress(text: string): unknown {
-  return parseJson(inflateRawSync(Buffer.from(text, 'base64')).toString('utf8'));
 }
 
 let assets: PageAssets | undefined;

@@ -50,13 +50,12 @@ export async function writePages(
   measured: Measured,
 ): Promise<string> {
   await mkdir(directory, { recursive: true });
-  const view = viewOf(systems, results, cases, measured);
-  const linked = new Set([INDEX, ...cases.map(({ page }) => page), ...view.names.map(systemPageName)]);
+  const names = new Set([...results, ...cases.map(({ result }) => result)].map(({ system }) => system));
+  const linked = new Set([INDEX, ...cases.map(({ page }) => page), ...[...names].map(systemPageName)]);
   const otherPages = pagesBelow(directory, MAX_DEPTH).filter((path) => !linked.has(path));
-  const renewed = view.names.filter(
-    (name) => view.factsOf(name) !== undefined || !existsSync(join(directory, systemPageName(name))),
+  const pages = renderPages(systems, results, cases, { ...measured, otherPages }, (file) =>
+    existsSync(join(directory, file)),
   );
-  const pages = renderPages({ ...view, measured: { ...measured, otherPages } }, renewed);
   for (const { file } of pages) refuseForeignFile(join(directory, file), 'page');
   for (const { file, html } of pages) writeAtomically(join(directory, file), html);
   return join(directory, INDEX);
@@ -137,27 +136,21 @@ export interface Page {
 /**
  * All pages of a report, the index last. Deterministic: equal input gives equal bytes, in whatever order the runs
  * ended.
+ *
+ * @param exists whether an earlier command wrote a file. If so, an unknown system gets no new page.
  */
-export function renderReport(
-  systems: readonly SystemFacts[],
-  results: readonly RunResult[],
-  failures: readonly FailureCase[],
-  measured: Measured = {},
-): readonly Page[] {
-  return renderPages(viewOf(systems, results, linkCases(systems, failures), measured));
-}
-
-function viewOf(
+export function renderPages(
   systems: readonly SystemFacts[],
   results: readonly RunResult[],
   links: readonly CaseLink[],
   measured: Measured,
-): ReportView {
+  exists: (file: string) => boolean,
+): readonly Page[] {
   const known = [...(measured.rows ?? []).map(({ system }) => system), ...systems.map(({ name }) => name)];
   const sorted = sortResults(results, (result) => result, known);
   const cases = sortResults(links, ({ result }) => result, known);
   const everyResult = [...sorted, ...cases.map(({ result }) => result)];
-  return {
+  const view: ReportView = {
     results: sorted,
     groups: groupRuns(sorted),
     cases,
@@ -165,9 +158,7 @@ function viewOf(
     names: [...new Set(everyResult.map(({ system }) => system))],
     factsOf: (name) => systems.find((system) => system.name === name),
   };
-}
-
-function renderPages(view: ReportView, renewed: readonly string[] = view.names): readonly Page[] {
+  const renewed = view.names.filter((name) => view.factsOf(name) !== undefined || !exists(systemPageName(name)));
   const factsOf = (name: string): SystemFacts | undefined =>
     view.factsOf(name) ?? (correctRow(view, name) ?? view.measured.rows?.find(({ system }) => system === name))?.facts;
   return [

@@ -1,8 +1,9 @@
 import type { Anomaly } from '../../../src/checkers/core/verdict.ts';
 import type { Measured } from '../../../src/report/html/report-view.ts';
-import { type Page, renderReport } from '../../../src/report/html/write-report.ts';
+import type { Page } from '../../../src/report/html/write-report.ts';
 import { prose } from '../anomalies.ts';
 import { HistoryBuilder } from './history-builder.ts';
+import { renderReport } from './rendered.ts';
 import { caseOf } from './sample-cases.ts';
 import { sampleResult } from './sample-results.ts';
 import { SAMPLE_SYSTEMS } from './sample-systems.ts';

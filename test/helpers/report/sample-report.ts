@@ -3,13 +3,14 @@ import { diagnose } from '../../../src/actions/cases/diagnose.ts';
 import { composeRecall } from '../../../src/actions/recall/recall-document.ts';
 import type { PlanRequest } from '../../../src/definition/plan.ts';
 import type { FailureCase, Measured } from '../../../src/report/html/report-view.ts';
-import { type Page, renderReport } from '../../../src/report/html/write-report.ts';
+import type { Page } from '../../../src/report/html/write-report.ts';
 import { replayCommand } from '../../../src/report/reporters/text/reproduce.ts';
 import { loadFailureCase } from '../../../src/actions/run/load-failure.ts';
 import { measureBoundary } from '../../../src/search/campaign/boundary.ts';
 import type { RunResult } from '../../../src/search/plans/run-result.ts';
 import { recall } from '../../../src/search/recall/recall.ts';
 import { ALL_SYSTEMS, drawPlan, readCase, simulatePlan, systemNamed, SYSTEMS } from '../bundled.ts';
+import { renderReport } from './rendered.ts';
 
 /** Saved cases, one for each distinct feature of a page. */
 const KEPT: readonly string[] = [

@@ -2,8 +2,8 @@ import { expect, test } from 'vitest';
 import { finalInvocations } from '../../../src/checkers/core/cluster/phases.ts';
 import type { Plan } from '../../../src/definition/plan.ts';
 import { ATTEMPT_MICROS } from '../../../src/models/dynamodb/servers/config.ts';
-import { renderReport } from '../../../src/report/html/write-report.ts';
 import { drawPlan, simulatePlan, SYSTEMS } from '../../helpers/bundled.ts';
+import { renderReport } from '../../helpers/report/rendered.ts';
 
 function planOf(system: string, variant: string | null, preset: string, seed = 1): Plan {
   return drawPlan({ system, variant, seed, preset, outsideFaultModel: null, operations: 200 });

@@ -3,10 +3,10 @@ import { basename, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import type { History } from '../../../../src/history/history.ts';
 import { type PageData, unpackSubject } from '../../../../src/report/html/page-data.ts';
-import { decompress } from '../../../../src/report/html/page-html.ts';
 import { shorthand } from '../../../helpers/isolation/shorthand.ts';
 import { HistoryBuilder } from '../../../helpers/report/history-builder.ts';
 import { between, stepsOf, textOf } from '../../../helpers/report/html.ts';
+import { decompress } from '../../../helpers/report/rendered.ts';
 import { runCliHere } from '../../../helpers/run-cli-here.ts';
 import { temporaryFolder } from '../../../helpers/temporary-folder.ts';
 

@@ -1,9 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { type PageData, unpackSubject } from '../../../../src/report/html/page-data.ts';
-import { decompress } from '../../../../src/report/html/page-html.ts';
-import { renderReport } from '../../../../src/report/html/write-report.ts';
 import { drawPlan, simulatePlan, SYSTEMS } from '../../../helpers/bundled.ts';
 import { between, everyMatch, textOf } from '../../../helpers/report/html.ts';
+import { decompress, renderReport } from '../../../helpers/report/rendered.ts';
 import { scaled } from '../../../helpers/scale.ts';
 
 const SEEDS = Array.from({ length: scaled(3) }, (_, index) => index + 1);

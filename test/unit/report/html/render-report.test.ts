@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Measured } from '../../../../src/report/html/report-view.ts';
-import { renderReport } from '../../../../src/report/html/write-report.ts';
 import { between, everyMatch, markupOf, rowsOf, textOf } from '../../../helpers/report/html.ts';
+import { renderReport } from '../../../helpers/report/rendered.ts';
 import { lostAdditionCase, staleReadCase } from '../../../helpers/report/sample-cases.ts';
 import { sampleDynamoResult, sampleResult } from '../../../helpers/report/sample-results.ts';
 import { SAMPLE_SYSTEMS } from '../../../helpers/report/sample-systems.ts';

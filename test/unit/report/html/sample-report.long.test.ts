@@ -1,9 +1,8 @@
 import { expect, test } from 'vitest';
 import { type PageData, unpackSubject } from '../../../../src/report/html/page-data.ts';
-import { decompress } from '../../../../src/report/html/page-html.ts';
-import { renderReport } from '../../../../src/report/html/write-report.ts';
 import { ALL_SYSTEMS } from '../../../helpers/bundled.ts';
 import { everyMatch } from '../../../helpers/report/html.ts';
+import { decompress, renderReport } from '../../../helpers/report/rendered.ts';
 import { makeSampleReport } from '../../../helpers/report/sample-report.ts';
 
 const { pages, results, measured } = await makeSampleReport();

@@ -3,10 +3,11 @@ import { faultIntervals } from '../../../../../src/history/fault-intervals.ts';
 import { sentence } from '../../../../../src/history/text/sentence.ts';
 import { failureHeadline } from '../../../../../src/report/html/case/headline.ts';
 import { type PageData, unpackSubject } from '../../../../../src/report/html/page-data.ts';
-import { casePage, decompress } from '../../../../../src/report/html/page-html.ts';
+import { casePage } from '../../../../../src/report/html/page-html.ts';
 import { shrunkFrom } from '../../../../../src/search/shrink/shrunk-from.ts';
 import { drawPlan, systemNamed } from '../../../../helpers/bundled.ts';
 import { between, everyMatch, stepsOf, textOf } from '../../../../helpers/report/html.ts';
+import { decompress } from '../../../../helpers/report/rendered.ts';
 import { caseOf, lostAdditionCase, staleReadCase } from '../../../../helpers/report/sample-cases.ts';
 import { SAMPLE_SYSTEMS } from '../../../../helpers/report/sample-systems.ts';
 

@@ -2,10 +2,11 @@ import { expect, test } from 'vitest';
 import type { Verdict } from '../../../../../src/checkers/core/verdict.ts';
 import type { History } from '../../../../../src/history/history.ts';
 import { type PageData, unpackSubject } from '../../../../../src/report/html/page-data.ts';
-import { decompress, historyPage } from '../../../../../src/report/html/page-html.ts';
+import { historyPage } from '../../../../../src/report/html/page-html.ts';
 import { prose } from '../../../../helpers/anomalies.ts';
 import { HistoryBuilder } from '../../../../helpers/report/history-builder.ts';
 import { between, everyMatch, textOf } from '../../../../helpers/report/html.ts';
+import { decompress } from '../../../../helpers/report/rendered.ts';
 
 const HOLDS: Verdict = { verdict: 'holds', exercised: {} };
 
