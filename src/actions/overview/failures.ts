@@ -9,9 +9,10 @@ import { caseName } from '../../report/reporters/text/reproduce.ts';
 import { codeVersion } from '../../search/cases/code-version.ts';
 import { CASE_FILE } from '../../search/cases/saved-run.ts';
 import { type RunResult, violationsOf } from '../../search/plans/run-result.ts';
+import { subjectKey } from '../../search/plans/setting.ts';
 import { shrunkFile } from '../../search/shrink/shrink-case.ts';
 import { findAnomaly } from '../../search/shrink/signature.ts';
-import { currentVersion, rowKey, type Searches } from './rows.ts';
+import { currentVersion, type Searches } from './rows.ts';
 
 export function withTrial<T extends CaseEntry>(entry: T, system: SystemFacts, verdict: VerdictKind): T {
   return { ...entry, trial: { verdict, codeVersion: codeVersion(system), source: system.source } };
@@ -30,7 +31,7 @@ export function failureStatus(
 ): FailureStatus | undefined {
   const { signature, trial, result } = entry;
   if (signature === undefined) return undefined;
-  const row = rows.find((one) => rowKey(one) === rowKey(result));
+  const row = rows.find((one) => subjectKey(one) === subjectKey(result));
   const current = (): string | undefined => currentVersion(systems, result.system, (trial ?? row?.facts)?.source);
   if (trial?.verdict === 'holds' && trial.codeVersion === current()) return 'fixed';
   if (row === undefined && trial === undefined) return 'new';
@@ -40,7 +41,7 @@ export function failureStatus(
 
 /** Whether a run has the failure of an entry: the same kind of anomaly of the same guarantee. */
 export function shows(run: RunResult, { result, signature }: CaseEntry): boolean {
-  if (signature === undefined || rowKey(run) !== rowKey(result)) return false;
+  if (signature === undefined || subjectKey(run) !== subjectKey(result)) return false;
   return findAnomaly(run.claimResult, signature) !== undefined;
 }
 
@@ -70,7 +71,7 @@ export function casesBeside(directory: string, { rows, results }: Searches): rea
     const { guarantee, anomaly } = violation;
     return {
       caseFile,
-      codeVersion: rows.find((row) => rowKey(row) === rowKey(result))!.codeVersion,
+      codeVersion: rows.find((row) => subjectKey(row) === subjectKey(result))!.codeVersion,
       result,
       page: existsSync(join(directory, casePageName(result))) ? casePageName(result) : linkTo(directory, caseFile),
       headline: `${guarantee} was violated.`,

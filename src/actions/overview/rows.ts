@@ -7,7 +7,7 @@ import type { OverviewRow, SystemFacts } from '../../report/html/report-view.ts'
 import { isNarrowedSearch } from '../../search/campaign/choose-settings.ts';
 import { codeVersion } from '../../search/cases/code-version.ts';
 import type { RunResult } from '../../search/plans/run-result.ts';
-import { faultsName } from '../../search/plans/setting.ts';
+import { faultsName, subjectKey } from '../../search/plans/setting.ts';
 import { attempt } from '../../support/attempt.ts';
 import { groupBy } from '../../support/group-by.ts';
 
@@ -18,11 +18,6 @@ export interface Searches {
 }
 
 type Subject = Pick<OverviewRow, 'system' | 'variant' | 'outsideFaultModel'>;
-
-/** Identifies the row of a run. */
-export function rowKey({ system, variant, outsideFaultModel }: Subject): string {
-  return JSON.stringify([system, variant, outsideFaultModel]);
-}
 
 export function overviewRowOf(
   system: System,
@@ -87,11 +82,11 @@ export function judgeRow(
 
 /** Runs on the same code add up. Runs on other code replace the row. */
 export function addSearches(earlier: Searches, later: Searches, systems: readonly System[]): Searches {
-  const rows = new Map(earlier.rows.map((row) => [rowKey(row), row]));
-  const results = new Map(groupBy(earlier.results, rowKey));
-  const laterResults = groupBy(later.results, rowKey);
+  const rows = new Map(earlier.rows.map((row) => [subjectKey(row), row]));
+  const results = new Map(groupBy(earlier.results, subjectKey));
+  const laterResults = groupBy(later.results, subjectKey);
   for (const row of later.rows) {
-    const key = rowKey(row);
+    const key = subjectKey(row);
     const before = rows.get(key);
     // A search that was interrupted or ended in errors proves nothing, unless it found a violation.
     const isInconclusive = row.incomplete !== undefined && row.verdict !== 'violated';

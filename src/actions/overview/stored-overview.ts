@@ -8,11 +8,12 @@ import type { Terminal } from '../../report/terminal.ts';
 import { lockResults, ResultsFileError } from '../../search/campaign/results-lock.ts';
 import { readResults, RESULTS_FILE, writeResults } from '../../search/campaign/stored-results.ts';
 import { CaseError, validateFile } from '../../search/cases/case-file.ts';
+import { subjectKey } from '../../search/plans/setting.ts';
 import { deadlineIn, hasPassed } from '../../support/deadline.ts';
 import { groupBy } from '../../support/group-by.ts';
 import { isOwnFile, keepCopy } from '../../support/own-files.ts';
 import { casesBeside, failureStatus } from './failures.ts';
-import { currentVersion, judgeRow, rowKey, type Searches } from './rows.ts';
+import { currentVersion, judgeRow, type Searches } from './rows.ts';
 
 export interface Overview extends Searches {
   readonly cases: readonly CaseLink[];
@@ -53,7 +54,7 @@ export function readOverview(path: string, systems: readonly System[]): Overview
     const { rows, cases } = validateFile<Overview>(path, overview, 'overview', 'the results of a report');
     return { rows, results, cases: cases.map(withoutStatus) };
   }
-  const rows = [...groupBy(results, rowKey).values()].map((runs) =>
+  const rows = [...groupBy(results, subjectKey).values()].map((runs) =>
     judgeRow(systems, runs, { codeVersion, incomplete }),
   );
   return { rows, results, cases: casesBeside(dirname(path), { rows, results }) };

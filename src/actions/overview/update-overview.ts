@@ -12,10 +12,11 @@ import { readCase } from '../../search/cases/case-file.ts';
 import { codeVersion } from '../../search/cases/code-version.ts';
 import { recheck } from '../../search/cases/recheck.ts';
 import type { RunResult } from '../../search/plans/run-result.ts';
+import { subjectKey } from '../../search/plans/setting.ts';
 import { hasPassed } from '../../support/deadline.ts';
 import { isAboutInput } from '../input-errors.ts';
 import { casesBeside, failsOn, isCaseOf, linkTo, locateCase, shows, failureStatus, withTrial } from './failures.ts';
-import { addSearches, rowKey, type Searches } from './rows.ts';
+import { addSearches, type Searches } from './rows.ts';
 import { NO_OVERVIEW, saveOverview, unlessInvalid, withOverview, writeOverview } from './stored-overview.ts';
 
 /** What a command has run. */
@@ -36,7 +37,7 @@ export function updateOverview(directory: string, update: Update, terminal: Term
   const { systems, failures, examples, unshown, incomplete } = update;
   return withOverview(directory, systems, terminal, async (earlier = NO_OVERVIEW) => {
     const { rows, results } = addSearches(earlier, update, systems);
-    const searched = new Set(rows.filter((row) => !earlier.rows.includes(row)).map(rowKey));
+    const searched = new Set(rows.filter((row) => !earlier.rows.includes(row)).map(subjectKey));
     const links = linkCases(systems, [...failures, ...examples]);
     const open = earlier.cases.filter((entry) => entry.trial?.verdict !== 'holds');
     const found = [...links, ...casesBeside(directory, { rows, results: unshown })].map((entry) => {
@@ -48,7 +49,7 @@ export function updateOverview(directory: string, update: Update, terminal: Term
     const kept: CaseEntry[] = [];
     for (const stored of earlier.cases.filter((entry) => !found.some((one) => replaces(one, entry)))) {
       const entry = searched.size === 0 ? stored : { ...stored, isLatest: false };
-      if (!searched.has(rowKey(entry.result))) kept.push(entry);
+      if (!searched.has(subjectKey(entry.result))) kept.push(entry);
       else if (entry.signature !== undefined) {
         const tried = await tryAgain(directory, entry, update, terminal);
         // The case of an injected bug is only an example, and is dropped when it stops being one.
@@ -64,7 +65,7 @@ export function updateOverview(directory: string, update: Update, terminal: Term
 
 /** Whether a newer case has overwritten the files of an older one, or stands for the same failure. */
 function replaces(newer: CaseEntry, older: CaseEntry): boolean {
-  if (rowKey(newer.result) !== rowKey(older.result)) return false;
+  if (subjectKey(newer.result) !== subjectKey(older.result)) return false;
   return newer.page === older.page || isDeepStrictEqual(newer.signature, older.signature);
 }
 

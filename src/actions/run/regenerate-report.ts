@@ -18,6 +18,7 @@ import { hasRecording, readCaseFile, readJson, validateFile } from '../../search
 import { type OpenedCase, recordedFailure } from '../../search/cases/recorded-case.ts';
 import { CASE_FILE, fileBeside } from '../../search/cases/saved-run.ts';
 import { explanationBeside, explanationPath } from '../../search/explain/explanation.ts';
+import { subjectKey } from '../../search/plans/setting.ts';
 import { shrunkFile } from '../../search/shrink/shrink-case.ts';
 import { UsageError } from '../../support/errors.ts';
 import { prepareDirectory } from '../../support/prepare-directory.ts';
@@ -25,7 +26,7 @@ import { diagnose } from '../cases/diagnose.ts';
 import { RUNS_FOLDER } from '../folders.ts';
 import { isAboutInput } from '../input-errors.ts';
 import { isCaseOf, linkTo, locateCase, shows } from '../overview/failures.ts';
-import { addSearches, rowKey } from '../overview/rows.ts';
+import { addSearches } from '../overview/rows.ts';
 import {
   NO_OVERVIEW,
   type Overview,
@@ -151,7 +152,9 @@ function isSuperseded(path: string, cases: readonly CaseEntry[]): boolean {
   return cases.some(({ caseFile, result, signature }) => {
     if (basename(path) === CASE_FILE) return result.digest === recorded.digest;
     if (shrunkFile(basename(caseFile)) === shrunkFile(basename(path))) return true;
-    return rowKey(result) === rowKey(recorded.plan) && kind && isDeepStrictEqual(signature, { guarantee, kind });
+    return (
+      subjectKey(result) === subjectKey(recorded.plan) && kind && isDeepStrictEqual(signature, { guarantee, kind })
+    );
   });
 }
 

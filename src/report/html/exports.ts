@@ -1,12 +1,11 @@
 import { stringifyJson } from '../../history/json/exact-json.ts';
 import { operationText } from '../../history/text/operation-text.ts';
 import type { CaseFile } from '../../search/cases/case-file.ts';
+import { caseGuarantees } from '../../search/cases/case-guarantees.ts';
 import type { TracedMessage, TracedRun } from '../../simulation/trace.ts';
 import type { CaseView } from './case/case-view.ts';
 import type { FailureCase } from './report-view.ts';
 import { clientNumberOf } from './timeline/layout.ts';
-
-const ANOMALIES_KEPT = 3;
 
 /**
  * The case file of a failing run, for `capcheck replay`. Part of the page, so that the page suffices to reproduce the
@@ -22,13 +21,7 @@ export function caseText({ result, run, codeVersion }: FailureCase): string {
     checkpoints,
     events,
     verdict: claimResult.verdict,
-    guarantees: claimResult.guarantees.map(({ name, verdict }) => ({
-      name,
-      verdict: verdict.verdict,
-      anomalies: (verdict.verdict === 'violated' ? verdict.anomalies : [])
-        .slice(0, ANOMALIES_KEPT)
-        .map(({ kind, message, operations }) => ({ kind, message, operations })),
-    })),
+    guarantees: caseGuarantees(claimResult),
   };
   return `${JSON.stringify(content, undefined, 1)}\n`;
 }
@@ -91,32 +84,13 @@ export function chromeTrace(view: CaseView): string {
   const endMicros = view.endNanos / 1000;
   const operations = view.history.invocations.map((invocation) => {
     const { invoke, completion, outcome } = invocation;
-    const ts = invoke.time / 1000;
-    const dur = (completion?.time ?? view.endNanos) / 1000 - ts;
     const args = { index: invoke.index, outcome, value: invoke.value, result: completion?.value ?? null };
-    return {
-      ph: 'X',
-      name: operationText(invocation),
-      cat: outcome,
-      pid: CLIENTS,
-      tid: clientNumberOf(view, Number(invoke.process)),
-      ts,
-      dur,
-      args,
-    };
+    const tid = clientNumberOf(view, Number(invoke.process));
+    const span = slice(invoke.time, completion?.time ?? view.endNanos);
+    return { ...span, name: operationText(invocation), cat: outcome, pid: CLIENTS, tid, args };
   });
   const faults = view.faults.map(({ kind, number, fromNanos, toNanos, value }) => {
-    const ts = fromNanos / 1000;
-    return {
-      ph: 'X',
-      name: kind,
-      cat: 'fault',
-      pid: FAULTS,
-      tid: number,
-      ts,
-      dur: toNanos / 1000 - ts,
-      args: { value },
-    };
+    return { ...slice(fromNanos, toNanos), name: kind, cat: 'fault', pid: FAULTS, tid: number, args: { value } };
   });
   const messages = (view.trace?.messages ?? []).flatMap((message, id) => messageEvents(message, id, endMicros));
   const names = [
@@ -145,6 +119,10 @@ function messageEvents(message: TracedMessage, id: number, endMicros: number): r
     { ph: 'b', ...shared, ts: sentMicros, args: { operation, copies } },
     { ph: 'e', ...shared, ts: Math.max(sentMicros, end) },
   ];
+}
+
+function slice(fromNanos: number, toNanos: number): object {
+  return { ph: 'X', ts: fromNanos / 1000, dur: toNanos / 1000 - fromNanos / 1000 };
 }
 
 function named(what: string, pid: number, tid: number, name: string): object {

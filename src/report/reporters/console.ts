@@ -14,6 +14,7 @@ import type {
   KeptGroup,
   SystemScore,
 } from '../../search/campaign/summary.ts';
+import { subjectKey } from '../../search/plans/setting.ts';
 import type { PlanSize } from '../../search/shrink/shrunk-from.ts';
 import { isExampleOf } from '../../search/shrink/signature.ts';
 import { groupBy } from '../../support/group-by.ts';
@@ -121,14 +122,6 @@ function describeLastRun({ lastRun, failures }: CampaignSummary): readonly strin
     : [`last run's report: ${page}`, `last run's history and logs: ${directory}`];
 }
 
-type Subject = Pick<SystemScore, 'system' | 'variant' | 'outsideFaultModel'>;
-
-function isOf(one: Subject, other: Subject): boolean {
-  return (
-    one.system === other.system && one.variant === other.variant && one.outsideFaultModel === other.outsideFaultModel
-  );
-}
-
 /** The name has the CAP choice only if the runs tested it. */
 function nameOf({ system, variant, cap, score }: SystemScore): string {
   const isUntested = score.notTested?.includes(choiceName(cap)) === true;
@@ -171,7 +164,8 @@ const MAX_WITNESS_LENGTH = 2_000;
 /** The number of failing runs, the guarantees that are violated or undecided, and the statistics of a single system. */
 function summarize(system: SystemScore, { settings, systems }: CampaignSummary): readonly string[] {
   const { score } = system;
-  const failed = settings.reduce((sum, one) => sum + (isOf(one.setting, system) ? one.failures.length : 0), 0);
+  const own = settings.filter(({ setting }) => subjectKey(setting) === subjectKey(system));
+  const failed = own.reduce((sum, { failures }) => sum + failures.length, 0);
   const result =
     failed === 0
       ? `${paintVerdict(score.verdict)} in ${count(score.runs, 'run')}`
@@ -203,7 +197,7 @@ function describeExamples(
   const ranked = failures.toSorted((a, b) => isExample(b) - isExample(a) || hasPage(b) - hasPage(a) || b.runs - a.runs);
   const examples = systems.flatMap((system) =>
     ranked
-      .filter(({ signature }) => isOf(signature, system))
+      .filter(({ signature }) => subjectKey(signature) === subjectKey(system))
       .filter(({ signature }, i) => i === 0 || signature.cause !== undefined),
   );
   const others = failures.length - examples.length;

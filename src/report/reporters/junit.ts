@@ -8,8 +8,7 @@ import type {
   ReportedError,
   SettingScore,
 } from '../../search/campaign/summary.ts';
-import type { BrokenRun } from '../../search/executors/run-batch.ts';
-import { type Setting, settingKey, settingOf } from '../../search/plans/setting.ts';
+import { settingKey, settingOf, subjectKey } from '../../search/plans/setting.ts';
 import { groupBy } from '../../support/group-by.ts';
 import { describeGroup, titleOf } from './text/failure-text.ts';
 import { nameSetting } from './text/reproduce.ts';
@@ -72,7 +71,7 @@ function composeSuites(summary: CampaignSummary): readonly Suite[] {
     return { name: nameSetting(scored.setting), cases: [...guarantees, ...skipped, ...own.map(composeBroken)] };
   });
   const unchecked = [...brokenRuns.values()].map((runs): Suite => ({
-    name: runs.slice(0, 1).map(nameOfBroken).join(''),
+    name: nameSetting(runs[0]!.request),
     cases: runs.map(composeBroken),
   }));
   return [...checked, ...unchecked, ...(canary === null ? [] : [composeCanary(canary)]), ...composeProblems(summary)];
@@ -107,10 +106,6 @@ function composeProblems({
   return cases.length === 0 ? [] : [{ name: 'capcheck', cases }];
 }
 
-function nameOfBroken({ request }: BrokenRun): string {
-  return nameSetting(request);
-}
-
 function composeCase(guarantee: GuaranteeScore, scored: SettingScore, groups: readonly KeptGroup[]): Case {
   const { name, verdict, reason = '', exercised } = guarantee;
   if (verdict === 'holds') return { name, outcome: 'passed', text: describeExercised(exercised) };
@@ -124,7 +119,8 @@ function composeFailure(guarantee: GuaranteeScore, scored: SettingScore, groups:
   const failing = scored.failures.filter(({ guarantees }) => guarantees.includes(name));
   const seeds = failing.slice(0, SEEDS_NAMED).map(({ seed }) => seed);
   const more = failing.length > seeds.length ? ` and ${failing.length - seeds.length} more` : '';
-  const own = groupsOf(guarantee, scored, groups);
+  const subject = subjectKey(scored.setting);
+  const own = groups.filter(({ signature }) => signature.guarantee === name && subjectKey(signature) === subject);
   const text = [
     ...anomalies.slice(0, 1).map(({ message }) => message),
     `violated in ${count(runs.violated, 'run')}, seeds ${seeds.join(', ')}${more}`,
@@ -151,21 +147,6 @@ function composePart(
   if (accepted.length > 0) return { name, outcome: 'skipped', title: `accepted: ${accepted.join('; ')}` };
   if (!isTested || verdict === 'vacuous') return { name, outcome: 'skipped', title: 'not tested' };
   return { name, outcome: 'passed', text: count(trials, 'trial') };
-}
-
-function groupsOf(
-  { name }: GuaranteeScore,
-  { setting }: SettingScore,
-  groups: readonly KeptGroup[],
-): readonly KeptGroup[] {
-  return groups.filter(({ signature }) => signature.guarantee === name && isOf(setting, signature));
-}
-
-function isOf(setting: Setting, signature: KeptGroup['signature']): boolean {
-  const { system, variant, outsideFaultModel } = setting;
-  return (
-    signature.system === system && signature.variant === variant && signature.outsideFaultModel === outsideFaultModel
-  );
 }
 
 function composeBroken({ request, message, reproduce }: ReportedError): Case {

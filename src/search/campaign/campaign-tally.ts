@@ -2,7 +2,7 @@ import { ScoreTally } from '../../checkers/core/claims/scorecard.ts';
 import { requestOf } from '../../definition/plan.ts';
 import type { BrokenRun, RunOutcome } from '../executors/run-batch.ts';
 import { type RunResult, violationsOf } from '../plans/run-result.ts';
-import { faultsName, type SeedRange, type Setting, settingKey, settingOf } from '../plans/setting.ts';
+import { faultsName, type SeedRange, type Setting, settingKey, settingOf, subjectKey } from '../plans/setting.ts';
 import type { Campaign } from './campaign.ts';
 import { FailureGroups } from './failure-groups.ts';
 import { MarkTally } from './mark-counts.ts';
@@ -39,7 +39,7 @@ export class CampaignTally {
       this.canaryGroups.add(result);
       return;
     }
-    const key = JSON.stringify([result.system, result.variant, result.outsideFaultModel]);
+    const key = subjectKey(result);
     if (!this.#systems.has(key)) this.#systems.set(key, new SettingTally(setting));
     this.#systems.get(key)!.add(result, reproduce);
     this.#settings.get(settingKey(setting))?.add(result, reproduce);

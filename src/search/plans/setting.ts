@@ -32,3 +32,8 @@ interface FaultsOrigin {
 export function faultsName({ preset, outsideFaultModel, scenario }: FaultsOrigin): string {
   return scenario?.name ?? outsideFaultModel ?? preset;
 }
+
+/** Identifies what a run tests: a correct system, one of its variants, or a fault outside its fault model. */
+export function subjectKey(run: Pick<Setting, 'system' | 'variant' | 'outsideFaultModel'>): string {
+  return JSON.stringify([run.system, run.variant, run.outsideFaultModel]);
+}

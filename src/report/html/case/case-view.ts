@@ -150,7 +150,7 @@ export function witnessOf(
 }
 
 /** The first anomaly of each violated guarantee. */
-function witnessesIn(guarantees: readonly GuaranteeResult[]): readonly Witness[] {
+export function witnessesIn(guarantees: readonly GuaranteeResult[]): readonly Witness[] {
   return guarantees.flatMap(({ name, verdict }) =>
     verdict.verdict === 'violated' ? [{ guarantee: name, verdict, anomaly: verdict.anomalies[0] }] : [],
   );

@@ -1,11 +1,10 @@
 import { shownKind } from '../../../checkers/core/implicit-guarantees.ts';
-import type { Anomaly } from '../../../checkers/core/verdict.ts';
 import type { System } from '../../../definition/systems/system.ts';
 import { formatWitness } from '../../../history/text/part.ts';
 import { clipped, listText } from '../../../history/text/plain-text.ts';
 import type { KeptGroup } from '../../../search/campaign/summary.ts';
 import type { RunResult } from '../../../search/plans/run-result.ts';
-import { type ReportedFailure, witnessOf } from '../../html/case/case-view.ts';
+import { type ReportedFailure, type Witness, witnessesIn, witnessOf } from '../../html/case/case-view.ts';
 import { failureHeadline } from '../../html/case/headline.ts';
 import { nounsOfFault } from '../../html/faults.ts';
 import { nameSetting } from './reproduce.ts';
@@ -18,10 +17,10 @@ export function describeFailure(failure: ReportedFailure, system: System): strin
   const { result } = failure;
   const lines = [`${nameSetting(result)}, seed ${result.seed}:`, `  ${failureHeadline(failure, system)}`];
   const witness = witnessOf(failure, system);
-  const isHeadline = ({ name }: { readonly name: string }): number => Number(name === witness?.guarantee);
-  for (const { name, anomalies } of brokenGuarantees(result).toSorted((a, b) => isHeadline(b) - isHeadline(a))) {
-    const anomaly = name === witness?.guarantee ? witness.anomaly : anomalies[0];
-    const more = anomalies.length > 1 ? ` (and ${anomalies.length - 1} more)` : '';
+  const isHeadline = ({ guarantee }: Witness): number => Number(guarantee === witness?.guarantee);
+  for (const one of witnessesIn(result.claimResult.guarantees).toSorted((a, b) => isHeadline(b) - isHeadline(a))) {
+    const { guarantee: name, verdict, anomaly } = one.guarantee === witness?.guarantee ? witness : one;
+    const more = verdict.anomalies.length > 1 ? ` (and ${verdict.anomalies.length - 1} more)` : '';
     lines.push(`  ${name} violated, ${shownKind(name, anomaly.kind)}${more}: ${formatWitness(anomaly)}`);
   }
   return lines.join('\n');
@@ -29,19 +28,11 @@ export function describeFailure(failure: ReportedFailure, system: System): strin
 
 /** One line about a run that has just failed, with its seed and first witness. Undefined if it violated nothing. */
 export function announceFailure(result: RunResult): string | undefined {
-  const [first] = brokenGuarantees(result);
+  const [first] = witnessesIn(result.claimResult.guarantees);
   if (first === undefined) return undefined;
-  const [anomaly] = first.anomalies;
+  const { guarantee, anomaly } = first;
   const witness = clipped(formatWitness(anomaly).replaceAll(/\s+/g, ' '), MAX_ANNOUNCED_LENGTH);
-  return `${nameSetting(result)}, seed ${result.seed}: ${first.name} violated, ${shownKind(first.name, anomaly.kind)}: ${witness}`;
-}
-
-function brokenGuarantees({
-  claimResult,
-}: RunResult): readonly { readonly name: string; readonly anomalies: readonly [Anomaly, ...Anomaly[]] }[] {
-  return claimResult.guarantees.flatMap(({ name, verdict }) =>
-    verdict.verdict === 'violated' ? [{ name, anomalies: verdict.anomalies }] : [],
-  );
+  return `${nameSetting(result)}, seed ${result.seed}: ${guarantee} violated, ${shownKind(guarantee, anomaly.kind)}: ${witness}`;
 }
 
 /** Describes a kind of failure: the violated guarantee, the number of runs, their faults, and one witness. */
