@@ -40,121 +40,69 @@ const MILLIS_BETWEEN_LINES = 10_000;
 
 /**
  * Starts a progress bar on a terminal. In a log, it writes a line after the first runs and then every ten seconds.
- * `before` of the `total` runs are finished already.
+ * `before` of the `total` runs are finished already, and `now` returns milliseconds.
  */
 export function startProgress(
   terminal: Pick<Terminal, 'err' | 'isInteractive'>,
   total: number,
   before: number,
+  now: () => number = () => performance.now(),
 ): CampaignProgress {
-  return terminal.isInteractive ? new Bar(terminal, total, before) : new Lines(terminal, total, before);
+  const describe = describer(total - before, now);
+  const print = (line: string): void => terminal.err(`${line}\n`);
+  if (terminal.isInteractive) return startBar(total, before, describe, print);
+  let reportedAt = -Infinity;
+  const update = (counts: RunCounts): void => {
+    const finished = before + counts.finished;
+    const details = describe(counts);
+    if (finished === total || now() - reportedAt < MILLIS_BETWEEN_LINES) return;
+    reportedAt = now();
+    print(`${finished} of ${total} runs, ${details}`);
+  };
+  return { update, print, stop: () => undefined };
 }
 
-class Bar implements CampaignProgress {
-  readonly #terminal: Pick<Terminal, 'err'>;
-  readonly #bar: cliProgress.SingleBar;
-  readonly #before: number;
-  readonly #pace: Pace;
-  #counts: RunCounts = { finished: 0, failed: 0, vacuous: 0 };
-
-  constructor(terminal: Pick<Terminal, 'err'>, total: number, before: number) {
-    const format = ' {bar} {value}/{total} runs, {details}';
-    this.#terminal = terminal;
-    this.#bar = new cliProgress.SingleBar({ format, hideCursor: true, clearOnComplete: true, stream: process.stderr });
-    this.#before = before;
-    this.#pace = new Pace(total - before);
-    this.#bar.start(total, before, this.#payload());
-  }
-
-  update(counts: RunCounts): void {
-    this.#counts = counts;
-    this.#pace.update(counts.finished);
-    this.#bar.update(this.#before + counts.finished, this.#payload());
-  }
-
-  print(line: string): void {
-    this.#bar.stop();
-    this.#terminal.err(`${line}\n`);
-    this.#bar.start(this.#bar.getTotal(), this.#before + this.#counts.finished, this.#payload());
-  }
-
-  stop(): void {
-    this.#bar.stop();
-  }
-
-  #payload(): object {
-    return { details: outcomesText(this.#counts) + this.#pace.text() };
-  }
-}
-
-/** Progress as lines, for logs. `now` returns milliseconds. */
-export class Lines implements CampaignProgress {
-  readonly #terminal: Pick<Terminal, 'err'>;
-  readonly #total: number;
-  readonly #before: number;
-  readonly #now: () => number;
-  readonly #pace: Pace;
-  #reportedAt = -Infinity;
-
-  constructor(
-    terminal: Pick<Terminal, 'err'>,
-    total: number,
-    before: number,
-    now: () => number = () => performance.now(),
-  ) {
-    this.#terminal = terminal;
-    this.#total = total;
-    this.#before = before;
-    this.#now = now;
-    this.#pace = new Pace(total - before, now);
-  }
-
-  update(counts: RunCounts): void {
-    const finished = this.#before + counts.finished;
-    this.#pace.update(counts.finished);
-    if (finished === this.#total || this.#now() - this.#reportedAt < MILLIS_BETWEEN_LINES) return;
-    this.#reportedAt = this.#now();
-    this.print(`${finished} of ${this.#total} runs, ${outcomesText(counts)}${this.#pace.text()}`);
-  }
-
-  print(line: string): void {
-    this.#terminal.err(`${line}\n`);
-  }
-
-  stop(): void {}
+function startBar(total: number, before: number, describe: Describer, print: (line: string) => void): CampaignProgress {
+  const format = ' {bar} {value}/{total} runs, {details}';
+  const bar = new cliProgress.SingleBar({ format, hideCursor: true, clearOnComplete: true, stream: process.stderr });
+  let value = before;
+  let details = outcomesText({ finished: 0, failed: 0, vacuous: 0 });
+  bar.start(total, value, { details });
+  return {
+    update(counts) {
+      value = before + counts.finished;
+      details = describe(counts);
+      bar.update(value, { details });
+    },
+    print(line) {
+      bar.stop();
+      print(line);
+      bar.start(total, value, { details });
+    },
+    stop: () => bar.stop(),
+  };
 }
 
 /** The first runs are slower, since threads start and code is compiled. The rate is measured after them. */
 const MAX_EARLY_RUNS = 20;
 const EARLY_SHARE = 0.05;
 
-/** Measures the rate of runs and estimates the remaining time. */
-class Pace {
-  readonly #total: number;
-  readonly #now: () => number;
-  #done = 0;
-  #from: { readonly done: number; readonly millis: number } | undefined;
+/** Takes the totals so far. Returns a text such as `1 failed, 12.3 runs/s, 4 min left`. */
+type Describer = (counts: RunCounts) => string;
 
-  constructor(total: number, now: () => number = () => performance.now()) {
-    this.#total = total;
-    this.#now = now;
-  }
-
-  update(done: number): void {
-    this.#done = done;
-    if (this.#done >= Math.min(MAX_EARLY_RUNS, this.#total * EARLY_SHARE))
-      this.#from ??= { done: this.#done, millis: this.#now() };
-  }
-
-  /** Such as `, 12.3 runs/s, 4 min left`; empty until there is a reliable rate. */
-  text(): string {
-    if (this.#from === undefined) return '';
-    const seconds = (this.#now() - this.#from.millis) / 1000;
-    const rate = (this.#done - this.#from.done) / seconds;
-    if (seconds < 1 || rate === 0) return '';
-    const rest = this.#total - this.#done;
-    return `, ${rate.toFixed(rate < 0.1 ? 2 : 1)} runs/s${rest > 0 ? `, ${roughDuration((1_000 * rest) / rate)} left` : ''}`;
-  }
+/** Measures the rate of runs, and shows it with the remaining time once it is reliable. */
+function describer(total: number, now: () => number): Describer {
+  let from: { readonly finished: number; readonly millis: number } | undefined;
+  return (counts) => {
+    const { finished } = counts;
+    if (finished < Math.min(MAX_EARLY_RUNS, total * EARLY_SHARE)) return outcomesText(counts);
+    from ??= { finished, millis: now() };
+    const seconds = (now() - from.millis) / 1000;
+    const rate = (finished - from.finished) / seconds;
+    if (seconds < 1 || rate === 0) return outcomesText(counts);
+    const left = finished < total ? `, ${roughDuration((1_000 * (total - finished)) / rate)} left` : '';
+    return `${outcomesText(counts)}, ${rate.toFixed(rate < 0.1 ? 2 : 1)} runs/s${left}`;
+  };
 }
 
 const PROGRESS_NANOS = 10_000 * NANOS_PER_MILLI;

@@ -1,12 +1,13 @@
 import { expect, test } from 'vitest';
-import { Lines } from '../../../src/report/progress.ts';
+import { startProgress } from '../../../src/report/progress.ts';
 
 const counts = (finished: number) => ({ finished, failed: 0, vacuous: 0 });
 
 function startLines(total: number, before = 0) {
   const clock = { millis: 1000 };
   const printed: string[] = [];
-  const lines = new Lines({ err: (text) => printed.push(text) }, total, before, () => clock.millis);
+  const terminal = { err: (text: string) => printed.push(text), isInteractive: false };
+  const lines = startProgress(terminal, total, before, () => clock.millis);
   return { clock, printed, lines };
 }
 
