@@ -59,15 +59,11 @@ interface MatcherResult {
   readonly message: () => string;
 }
 
+type Matchers = CapcheckMatchers<unknown>;
+
 /** The matchers, for `expect.extend`. */
 export const MATCHERS: {
-  readonly toBeLinearizable: (
-    received: unknown,
-    spec: LinearizabilityOptions['spec'],
-    options?: MatcherOptions,
-  ) => MatcherResult;
-  readonly toSatisfyClaim: (received: unknown, claim: CheckedClaim) => MatcherResult;
-  readonly toHaveAnomaly: (received: unknown, kind: string) => MatcherResult;
+  readonly [Name in keyof Matchers]: (received: unknown, ...args: Parameters<Matchers[Name]>) => MatcherResult;
 } = {
   toBeLinearizable(received, spec, options = {}) {
     const verdict = checkLinearizability(historyOf(received), { ...options, spec });

@@ -41,21 +41,40 @@ export class ResultsFile {
   /** Whether the last line was torn when the file was opened. */
   readonly wasTorn: boolean;
   readonly #file: number;
-  readonly #places: Map<number, ByteRange>;
+  readonly #places = new Map<number, ByteRange>();
   /** Undefined for a file opened for reading. */
   readonly #unlock: (() => void) | undefined;
+  /** Size up to the end of the last complete line. */
   #bytes: number;
 
-  private constructor(path: string, file: number, unlock: (() => void) | undefined, { head, ...rest }: Loaded) {
+  private constructor(path: string, file: number, unlock: (() => void) | undefined) {
     this.path = path;
-    this.head = head;
-    this.numbers = rest.numbers;
-    this.wasTorn = rest.bytes < fstatSync(file).size;
     this.#file = file;
     this.#unlock = unlock;
-    this.#places = rest.places;
-    this.#bytes = rest.bytes;
+    const lines = readLines(file);
+    const opening = lines.next().value;
+    if (opening === undefined) throw new ResultsFileError(path, 'not a results file: it has no complete line.');
+    this.head = parseHead(path, opening.text);
+    this.numbers = new RunNumbers(this.head);
+    this.#bytes = opening.bytes + 1;
+    let i = 1;
+    for (const line of lines) this.#index(line, ++i);
+    this.wasTorn = this.#bytes < fstatSync(file).size;
     if (this.wasTorn && unlock !== undefined) ftruncateSync(file, this.#bytes);
+  }
+
+  /** Validates line `i` of the file, and notes where its result is. */
+  #index({ text, offset, bytes }: FileLine, i: number): void {
+    const invalid = (problem: string): Error => new ResultsFileError(this.path, `line ${i}: ${problem}.`);
+    const line = parseResultsLine(text);
+    if ('problem' in line) throw invalid(`${line.problem}. Remove the line to repeat its run`);
+    if (line.kind === 'campaign') throw invalid('unexpected second campaign header');
+    const number = this.numbers.numberOf(requestOf(line.kind === 'result' ? line : line.request));
+    if (number === undefined) throw invalid('this run is not part of the campaign');
+    if (!this.has(number)) this.#places.set(number, { offset, bytes });
+    else if (this.textOf(number) !== text)
+      throw new ConflictingResultsError(`${this.path}: line ${i} conflicts with an earlier result of the same run.`);
+    this.#bytes = offset + bytes + 1;
   }
 
   /**
@@ -95,7 +114,7 @@ export class ResultsFile {
   static #load(path: string, unlock: (() => void) | undefined): ResultsFile {
     const file = openSync(path, unlock === undefined ? 'r' : 'r+');
     try {
-      return new ResultsFile(path, file, unlock, load(path, file));
+      return new ResultsFile(path, file, unlock);
     } catch (error) {
       closeSync(file);
       throw error;
@@ -154,7 +173,9 @@ export class ResultsFile {
   /** The text of a result, which must exist. */
   textOf(number: number): string {
     const { offset = 0, bytes = 0 } = this.#places.get(number) ?? {};
-    return readText(this.#file, { offset, bytes });
+    const text = Buffer.alloc(bytes);
+    readSync(this.#file, text, 0, bytes, offset);
+    return text.toString('utf8');
   }
 
   /** Numbers of the runs with a result. */
@@ -180,48 +201,13 @@ function withLock(path: string, open: (unlock: () => void) => ResultsFile): Resu
   }
 }
 
-interface Loaded {
-  readonly head: ResultsHead;
-  readonly numbers: RunNumbers;
-  readonly places: Map<number, ByteRange>;
-  /** Size up to the end of the last complete line. */
-  readonly bytes: number;
-}
-
-function load(path: string, file: number): Loaded {
-  const lines = readLines(file);
-  const opening = lines.next().value;
-  if (opening === undefined) throw new ResultsFileError(path, 'not a results file: it has no complete line.');
-  const head = parseResultsLine(opening.text);
+function parseHead(path: string, text: string): ResultsHead {
+  const head = parseResultsLine(text);
   if (!isHead(head)) throw new ResultsFileError(path, 'not a results file: the first line is not a campaign header.');
   const { first, last } = head.seeds;
   if (last - first >= MAX_SEEDS)
     throw new ResultsFileError(path, `line 1: seeds ${first} to ${last} exceed the limit of ${MAX_SEEDS}.`);
-  const numbers = new RunNumbers(head);
-  const places = new Map<number, ByteRange>();
-  let end = opening.bytes + 1;
-  let i = 1;
-  for (const { text, offset, bytes } of lines) {
-    i++;
-    const line = parseResultsLine(text);
-    if ('problem' in line)
-      throw new ResultsFileError(path, `line ${i}: ${line.problem}. Remove the line to repeat its run.`);
-    if (line.kind === 'campaign') throw new ResultsFileError(path, `line ${i}: unexpected second campaign header.`);
-    const number = numbers.numberOf(requestOf(line.kind === 'result' ? line : line.request));
-    if (number === undefined) throw new ResultsFileError(path, `line ${i}: this run is not part of the campaign.`);
-    const before = places.get(number);
-    if (before === undefined) places.set(number, { offset, bytes });
-    else if (readText(file, before) !== text)
-      throw new ConflictingResultsError(`${path}: line ${i} conflicts with an earlier result of the same run.`);
-    end = offset + bytes + 1;
-  }
-  return { head, numbers, places, bytes: end };
-}
-
-function readText(file: number, { offset, bytes }: ByteRange): string {
-  const text = Buffer.alloc(bytes);
-  readSync(file, text, 0, bytes, offset);
-  return text.toString('utf8');
+  return head;
 }
 
 /**

@@ -100,9 +100,7 @@ function compare(request: PlanRequest, one: JobResult, other: JobResult): Nondet
 function compareLogs({ log, failedIn }: JobResult, other: JobResult): LogDifference | undefined {
   const parts = unpackDifference(log, other.log);
   if (parts !== undefined) return findFirstDifference(...parts);
-  if (failedIn === null) return undefined;
-  const entries = unpackLog(log);
-  return contextOf(failedIn, entries, entries);
+  return failedIn === null ? undefined : contextOf(failedIn, unpackLog(log));
 }
 
 /** The first difference between two event logs, or an error at the same event in both, with the events around it. */
@@ -129,14 +127,10 @@ export function findFirstDifference(
   return around(at, one, other);
 }
 
-/** The events around a given one, in two logs that are equal up to it; undefined if the logs end earlier. */
-export function contextOf(
-  event: number,
-  one: readonly LoggedEvent[],
-  other: readonly LoggedEvent[],
-): LogDifference | undefined {
-  const at = one.findIndex((entry) => entry.event >= event);
-  return at < 0 ? undefined : around(at, one, other);
+/** The events around a given one, in a log that both processes have; undefined if the log ends earlier. */
+export function contextOf(event: number, log: readonly LoggedEvent[]): LogDifference | undefined {
+  const at = log.findIndex((entry) => entry.event >= event);
+  return at < 0 ? undefined : around(at, log, log);
 }
 
 function around(at: number, one: readonly LoggedEvent[], other: readonly LoggedEvent[]): LogDifference {

@@ -32,10 +32,10 @@ test.each([
 
 test('returns the context of a common event, and none for a later one', () => {
   const log = logOf('a', 'b', 'c', 'd', 'e', 'f', 'g', 'h', 'i', 'j');
-  const around = contextOf(8, log, log);
+  const around = contextOf(8, log);
   expect(around?.event).toBe(8);
   expect(around?.before.map(({ text }) => text)).toEqual(['b', 'c', 'd', 'e', 'f', 'g']);
   expect(around?.one.map(({ text }) => text)).toEqual(['h', 'i', 'j']);
   expect(around?.other).toEqual(around?.one);
-  expect(contextOf(11, log, log)).toBeUndefined();
+  expect(contextOf(11, log)).toBeUndefined();
 });
