@@ -40,19 +40,21 @@ export interface FollowedScript {
 export function followScript(random: Random, steps: readonly Step[], field: FaultField): FollowedScript {
   const script: PlannedStep[] = [];
   const operations: PlannedOperation[] = [];
-  for (const [i, step] of steps.entries()) {
-    const inStep = (name: string, problem: string): StepError => new StepError(i, name, problem);
-    checkEvents(step, field, inStep);
-    const start = startOf(step, script.at(-1), field, inStep);
-    if (step.operation === undefined) {
-      const { until, message } = step;
-      const faults = faultsOf(random, i, step, start, field, inStep);
-      script.push({ ...start, ...(until && { until }), ...(message && { message }), faults });
-    } else {
-      operations.push(operationOf(i, step, start, field, inStep));
-      script.push({ ...start, faults: [], operation: operationIdOf(i) });
+  for (const [i, step] of steps.entries())
+    try {
+      checkEvents(step, field);
+      const start = startOf(step, script.at(-1), field);
+      if (step.operation === undefined) {
+        const { until, message } = step;
+        const faults = faultsOf(random, i, step, start, field);
+        script.push({ ...start, ...(until && { until }), ...(message && { message }), faults });
+      } else {
+        operations.push(operationOf(i, step, start, field));
+        script.push({ ...start, faults: [], operation: operationIdOf(i) });
+      }
+    } catch (error) {
+      throw error instanceof FieldError ? new StepError(i, error) : error;
     }
-  }
   const timed = script.flatMap(({ when, faults }) => (when === undefined ? faults : []));
   return {
     faults: timed.sort((a, b) => a.atMicros - b.atMicros || a.id - b.id),
@@ -71,44 +73,43 @@ export function stepOf({ id }: Fault): number {
   return Math.floor(id / IDS_A_STEP) - 1;
 }
 
-type InStep = (field: string, problem: string) => StepError;
-
 type Start = Pick<PlannedStep, 'when' | 'atMicros'>;
 
-function checkEvents(step: Step, { topology, emitsEvents }: FaultField, inStep: InStep): void {
+function checkEvents(step: Step, { topology, emitsEvents }: FaultField): void {
   const nodes = [...topology.servers, ...topology.clients].map(({ name }) => name);
   for (const name of ['when', 'until', 'message'] as const) {
     if (step[name] === undefined) continue;
     const { event, node, to } = step[name];
-    if (emitsEvents !== true) throw inStep(name, 'steps can wait for events only in a simulation.');
-    if (event !== 'message' && to !== undefined) throw inStep(name, 'only a message has "to".');
+    if (emitsEvents !== true) throw new FieldError(name, 'steps can wait for events only in a simulation.');
+    if (event !== 'message' && to !== undefined) throw new FieldError(name, 'only a message has "to".');
     const unknown = [node, to].find((one) => one !== undefined && !nodes.includes(one));
-    if (unknown !== undefined) throw inStep(name, new UnknownNameError('node', unknown, nodes).message);
+    if (unknown !== undefined) throw new FieldError(name, new UnknownNameError('node', unknown, nodes).message);
   }
 }
 
-function startOf({ when, at, after }: Step, previous: Start | undefined, field: FaultField, inStep: InStep): Start {
+function startOf({ when, at, after }: Step, previous: Start | undefined, field: FaultField): Start {
   if (after !== undefined && (when ?? at) !== undefined)
-    throw inStep('after', 'counts from the previous step, so it excludes "when" and "at".');
+    throw new FieldError('after', 'counts from the previous step, so it excludes "when" and "at".');
   const followsPrevious = when === undefined && at === undefined;
   const name = followsPrevious ? 'after' : 'at';
   const origin = followsPrevious ? previous : undefined;
-  const atMicros = (origin?.atMicros ?? 0) + readDuration(at ?? after ?? '0us', name, inStep);
+  const atMicros = (origin?.atMicros ?? 0) + readDuration(at ?? after ?? '0us', name);
   if (atMicros >= field.healMicros && field.turns?.mayExtendRun !== true)
-    throw inStep(name, `${at ?? 'the step'} must be before the heal at ${field.healMicros / MILLION}s.`);
+    throw new FieldError(name, `${at ?? 'the step'} must be before the heal at ${field.healMicros / MILLION}s.`);
   return { atMicros, ...(when ? { when } : origin?.when && { when: 'previous' }) };
 }
 
-function operationOf(i: number, step: Step, start: Start, field: FaultField, inStep: InStep): PlannedOperation {
+function operationOf(i: number, step: Step, start: Start, field: FaultField): PlannedOperation {
   const { client, f, value } = step.operation!;
   const { topology, scriptableOperations: known } = field;
   const extra = Object.keys(step).find((name) => !['operation', 'when', 'at', 'after'].includes(name));
-  if (extra !== undefined) throw inStep(extra, 'does not apply to an operation.');
+  if (extra !== undefined) throw new FieldError(extra, 'does not apply to an operation.');
   if (known === undefined)
-    throw inStep('operation', 'requires a simulation whose workload does not compute its inputs.');
-  if (!known.includes(f)) throw inStep('operation', new UnknownNameError('operation', f, known).message);
+    throw new FieldError('operation', 'requires a simulation whose workload does not compute its inputs.');
+  if (!known.includes(f)) throw new FieldError('operation', new UnknownNameError('operation', f, known).message);
   const clients = topology.clients.map(({ name }) => name);
-  if (!clients.includes(client)) throw inStep('operation', new UnknownNameError('client', client, clients).message);
+  if (!clients.includes(client))
+    throw new FieldError('operation', new UnknownNameError('client', client, clients).message);
   // No election has the round 0. The run replaces this event with the step's own, if that occurs.
   const when = { event: 'election', node: client, kind: '', round: 0, number: 1 } as const;
   const timing = start.when === undefined ? { earliestMicros: start.atMicros } : { when };
@@ -116,131 +117,114 @@ function operationOf(i: number, step: Step, start: Start, field: FaultField, inS
 }
 
 /** Creates one fault for each repetition of a step. */
-function faultsOf(
-  random: Random,
-  i: number,
-  step: Step,
-  start: Start,
-  field: FaultField,
-  inStep: InStep,
-): readonly Fault[] {
-  const kind = kindOf(step, field, inStep);
+function faultsOf(random: Random, i: number, step: Step, start: Start, field: FaultField): readonly Fault[] {
+  const kind = kindOf(step, field);
   const { times = 1 } = step;
-  if (times > 1 && step.every === undefined) throw inStep('times', 'a repeated step requires "every".');
-  const everyMicros = readDuration(step.every ?? '0us', 'every', inStep);
-  const durationMicros = durationOf(kind, step, field, inStep);
+  if (times > 1 && step.every === undefined) throw new FieldError('times', 'a repeated step requires "every".');
+  const everyMicros = readDuration(step.every ?? '0us', 'every');
+  const durationMicros = durationOf(kind, step, field);
   return Array.from({ length: times }, (_, time): Fault => {
     const interval = { id: IDS_A_STEP * (i + 1) + time, atMicros: start.atMicros + time * everyMicros, durationMicros };
     const own = random.stream(`${i}/${time}`);
     const isDrawable = definitionOf(kind).frequency !== 'at-events';
-    const fault = (isDrawable ? drawStep : spellOutStep)(own, kind, step, interval, field, inStep);
-    checkTargets(fault, field, inStep);
-    const given = withAmounts(fault, step.with ?? {}, inStep);
+    const fault = (isDrawable ? drawStep : spellOutStep)(own, kind, step, interval, field);
+    checkTargets(fault, field);
+    const given = withAmounts(fault, step.with ?? {});
     const problem = isDrawable ? whyInvalid([given], field.upgrade) : undefined;
-    if (problem !== undefined) throw inStep('with', problem);
+    if (problem !== undefined) throw new FieldError('with', problem);
     return given;
   });
 }
 
 /** The kind of a step's fault, which must have all the fields that the step gives. */
-function kindOf(step: Step, field: FaultField, inStep: InStep): FaultKind {
-  if (step.fault === undefined) throw inStep('fault', 'a step requires "fault" or "operation".');
+function kindOf(step: Step, field: FaultField): FaultKind {
+  if (step.fault === undefined) throw new FieldError('fault', 'a step requires "fault" or "operation".');
   const kinds = [...FAULTS, ...(field.customFaults ?? [])].map((known) => known.kind);
   const kind = kindNamed(step.fault, kinds);
   if (!kinds.includes(kind))
-    throw inStep(
+    throw new FieldError(
       'fault',
       new UnknownNameError('fault', kind, isCustomKind(kind) ? kinds : kinds.map(nameOfKind)).message,
     );
   const support = field.supports?.(kind) ?? true;
-  if (support !== true) throw inStep('fault', `cannot inject ${kind}: ${support}.`);
+  if (support !== true) throw new FieldError('fault', `cannot inject ${kind}: ${support}.`);
   if (step.shape !== undefined && kind !== 'partition')
-    throw inStep('shape', `only partitions have a shape; ${kind} does not.`);
+    throw new FieldError('shape', `only partitions have a shape; ${kind} does not.`);
   const { fields = {} } = FAULTS.find((known) => known.kind === kind && known.frequency === 'at-events') ?? {};
   const extra = KIND_FIELDS.find((name) => name in step && !(name in fields));
-  if (extra !== undefined) throw inStep(extra, `does not apply to ${kind}.`);
+  if (extra !== undefined) throw new FieldError(extra, `does not apply to ${kind}.`);
   return kind;
 }
 
-function durationOf(kind: FaultKind, step: Step, { healMicros }: FaultField, inStep: InStep): number {
+function durationOf(kind: FaultKind, step: Step, { healMicros }: FaultField): number {
   if (definitionOf(kind).lastsMicros === 0) {
     const end = (['for', 'until'] as const).find((name) => name in step);
-    if (end !== undefined) throw inStep(end, `does not apply to ${kind}, which takes no time.`);
+    if (end !== undefined) throw new FieldError(end, `does not apply to ${kind}, which takes no time.`);
     return 0;
   }
-  const micros = step.for === undefined ? healMicros : readDuration(step.for, 'for', inStep);
-  if (micros === 0) throw inStep('for', `must be longer than ${step.for}; use 1us for an instant.`);
+  const micros = step.for === undefined ? healMicros : readDuration(step.for, 'for');
+  if (micros === 0) throw new FieldError('for', `must be longer than ${step.for}; use 1us for an instant.`);
   return micros;
 }
 
 /** Creates a fault of a kind that has no random fields. The run adds the targets of a fault on one link. */
-function spellOutStep(
-  random: Random,
-  kind: FaultKind,
-  step: Step,
-  interval: Interval,
-  field: FaultField,
-  inStep: InStep,
-): Fault {
+function spellOutStep(random: Random, kind: FaultKind, step: Step, interval: Interval, field: FaultField): Fault {
   const { target = 'all', count, isOnAllLinks, isOneWay, timer } = step;
   const targets =
     typeof target === 'string'
       ? drawTargets(random, [target], field.topology, field.targetsOf(kind))
-      : serversAt(target, field, inStep);
+      : serversAt(target, field);
   if (kind === 'early-timeout') return { kind, ...interval, targets, ...(timer && { timer }) };
-  if (targets === 'primaries') throw inStep('target', `${kind} cannot target the primaries. List the servers by name.`);
+  if (targets === 'primaries')
+    throw new FieldError('target', `${kind} cannot target the primaries. List the servers by name.`);
   if (kind === 'server-partition') {
     const all = field.topology.servers.map(({ name }) => name);
-    const among = step.others ? serversAt({ servers: step.others }, field, inStep, 'others') : all;
+    const among = step.others ? serversAt({ servers: step.others }, field, 'others') : all;
     const others = among.filter((name) => !targets.includes(name));
-    if (others.length === 0) throw inStep('target', 'leaves no other servers to be cut off from.');
+    if (others.length === 0) throw new FieldError('target', 'leaves no other servers to be cut off from.');
     return { kind, ...interval, targets, others, ...(isOneWay && { isOneWay }) };
   }
   const name = step.message === undefined ? 'when' : 'message';
   const message = step[name];
   if (step.when === undefined || message?.event !== 'message')
-    throw inStep(step.when ? name : 'when', `${kind} requires "when", and the event of its message must be "message".`);
-  if (isOrderedLink(field, message.node, message.to)) throw inStep('fault', `${kind} ${ON_ORDERED_LINK}`);
+    throw new FieldError(
+      step.when ? name : 'when',
+      `${kind} requires "when", and the event of its message must be "message".`,
+    );
+  if (isOrderedLink(field, message.node, message.to)) throw new FieldError('fault', `${kind} ${ON_ORDERED_LINK}`);
   if (kind !== 'copied-message' && interval.atMicros > 0)
-    throw inStep(step.at ? 'at' : 'times', `does not apply to ${kind}, which begins as its message is sent.`);
+    throw new FieldError(step.at ? 'at' : 'times', `does not apply to ${kind}, which begins as its message is sent.`);
   if (step.target !== undefined && !isOnAllLinks)
-    throw inStep('target', `${kind} hits the link of its message, unless it has "isOnAllLinks".`);
+    throw new FieldError('target', `${kind} hits the link of its message, unless it has "isOnAllLinks".`);
   return { kind, ...interval, targets, ...(count && { count }), ...(isOnAllLinks && { isOnAllLinks }) } as Fault;
 }
 
 /** About eleven days, far beyond any run: a longer duration is a bug. */
 const MAX_MICROS = 1_000_000_000_000;
 
-function readDuration(text: string, name: string, inStep: InStep): number {
+function readDuration(text: string, name: string): number {
   const micros = parseMicros(text);
   if (micros !== undefined && Number.isSafeInteger(micros) && micros <= MAX_MICROS) return micros;
   const expected =
     micros === undefined
       ? 'a number followed by us, ms, s or min, such as 1.5s'
       : `an integer number of microseconds below ${MAX_MICROS}`;
-  throw inStep(name, `invalid duration "${text}": expected ${expected}.`);
+  throw new FieldError(name, `invalid duration "${text}": expected ${expected}.`);
 }
 
 /** Creates a step's fault, choosing random values for any fields that the step omits. */
-function drawStep(
-  random: Random,
-  kind: FaultKind,
-  step: Step,
-  interval: Interval,
-  field: FaultField,
-  inStep: InStep,
-): Fault {
+function drawStep(random: Random, kind: FaultKind, step: Step, interval: Interval, field: FaultField): Fault {
   const { target = 'all', shape } = step;
   if (shape !== undefined && step.target !== undefined)
-    throw inStep('target', 'a shape chooses its own servers; specify either "shape" or "target".');
+    throw new FieldError('target', 'a shape chooses its own servers; specify either "shape" or "target".');
   const scope: Scope = typeof target === 'string' ? target : 'all';
-  const named = typeof target === 'string' ? undefined : serversAt(target, field, inStep);
+  const named = typeof target === 'string' ? undefined : serversAt(target, field);
   if (kind === 'partition' && hasClients(target, field)) {
     // Without other names, the clients are cut off from all servers.
     const servers = named!.length > 0 ? named! : field.topology.servers.map(({ name }) => name);
     return { kind, ...interval, shape: 'link', grudge: separate([[CLIENTS], servers]) };
   }
-  if (hasClients(target, field)) throw inStep('target', `only a partition can have "${CLIENTS}" as a target.`);
+  if (hasClients(target, field)) throw new FieldError('target', `only a partition can have "${CLIENTS}" as a target.`);
   if (kind === 'partition' && shape === undefined) {
     const cutOff = named ?? drawTargets(random, [scope], field.topology, field.targetsOf(kind));
     return partitionOff(interval, cutOff, field.topology);
@@ -256,18 +240,18 @@ function drawStep(
   if (isDiskDamage(kind) || (isOfTest && step.target !== undefined))
     return { ...drawn, targets: drawTargets(random, [scope], field.topology, field.targetsOf(kind)) } as Fault;
   if (scope === 'primaries' && drawn.targets !== 'primaries')
-    throw inStep(
+    throw new FieldError(
       'target',
       `${kind} cannot target the primaries. List the servers by name, or use a scope such as node.`,
     );
   return drawn;
 }
 
-function checkTargets(fault: Fault, { primaries = [], whyImmune }: FaultField, inStep: InStep): void {
+function checkTargets(fault: Fault, { primaries = [], whyImmune }: FaultField): void {
   if (fault.kind === 'partition') return;
   for (const server of fault.targets === 'primaries' ? primaries : fault.targets) {
     const reason = whyImmune?.(fault.kind, server);
-    if (reason !== undefined) throw inStep('target', `cannot inject ${fault.kind} into ${server}: ${reason}.`);
+    if (reason !== undefined) throw new FieldError('target', `cannot inject ${fault.kind} into ${server}: ${reason}.`);
   }
 }
 
@@ -290,7 +274,6 @@ export function partitionOff(
 function serversAt(
   target: Exclude<Step['target'], string | undefined>,
   { topology: { servers }, roles = {} }: FaultField,
-  inStep: InStep,
   fieldName = 'target',
 ): readonly string[] {
   const [place, wanted]: readonly ['name' | 'rack' | 'zone' | 'region', readonly string[]] =
@@ -305,13 +288,13 @@ function serversAt(
   const unknown = wanted.find((name) => !known.includes(name));
   if (unknown !== undefined) {
     const what = place === 'name' ? 'server' : place;
-    throw inStep(fieldName, new UnknownNameError(what, unknown, known).message);
+    throw new FieldError(fieldName, new UnknownNameError(what, unknown, known).message);
   }
   return servers.filter((server) => wanted.includes(server[place])).map(({ name }) => name);
 }
 
 /** Applies the amounts that a step specifies. */
-function withAmounts(fault: Fault, amounts: Readonly<Record<string, number>>, inStep: InStep): Fault {
+function withAmounts(fault: Fault, amounts: Readonly<Record<string, number>>): Fault {
   const { id: _, atMicros: __, durationMicros: ___, ...others } = fault;
   const isCustom = 'amounts' in fault;
   const known = Object.entries(isCustom ? fault.amounts : others).flatMap(([name, value]) =>
@@ -320,14 +303,15 @@ function withAmounts(fault: Fault, amounts: Readonly<Record<string, number>>, in
   if (fault.kind === 'rolling-upgrade') known.push('rollbackAfter');
   for (const [name, value] of Object.entries(amounts)) {
     if (!known.includes(name))
-      throw inStep('with', new UnknownNameError(`${fault.kind} parameter`, name, known).message);
+      throw new FieldError('with', new UnknownNameError(`${fault.kind} parameter`, name, known).message);
     if (isCustom) continue;
     if (name === 'perMillion' && (value < 0 || value > MILLION))
-      throw inStep('with', `perMillion must be between 0 and ${MILLION}, not ${value}.`);
+      throw new FieldError('with', `perMillion must be between 0 and ${MILLION}, not ${value}.`);
     // Kinds that don't use `micros` generate it as 0.
     const isUnused = name === 'micros' && 'micros' in fault && fault.micros === 0;
-    if (value === 0 && !isUnused) throw inStep('with', `${name} must not be 0; use another value, or remove the step.`);
-    if (name !== 'amount' && value < 0) throw inStep('with', `${name} must not be negative, but is ${value}.`);
+    if (value === 0 && !isUnused)
+      throw new FieldError('with', `${name} must not be 0; use another value, or remove the step.`);
+    if (name !== 'amount' && value < 0) throw new FieldError('with', `${name} must not be negative, but is ${value}.`);
   }
   return isCustom ? { ...fault, amounts: { ...fault.amounts, ...amounts } } : { ...fault, ...amounts };
 }
@@ -341,10 +325,20 @@ export class StepError extends Error {
   readonly field: string;
   readonly problem: string;
 
-  constructor(step: number, field: string, problem: string) {
+  constructor(step: number, { field, message: problem }: FieldError) {
     super(`step ${step + 1}, "${field}": ${problem}`);
     this.step = step;
     this.field = field;
     this.problem = problem;
+  }
+}
+
+/** A mistake in a field of the current step. `followScript` adds which step that is. */
+class FieldError extends Error {
+  readonly field: string;
+
+  constructor(field: string, problem: string) {
+    super(problem);
+    this.field = field;
   }
 }
