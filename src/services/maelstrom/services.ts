@@ -4,7 +4,7 @@ import type { Host } from '../../simulation/host.ts';
 import type { Place } from '../../simulation/node.ts';
 import type { Simulation } from '../../simulation/simulation.ts';
 import { type Body, bodyOf, type Envelope, envelopeOf, excerpt } from './protocol/envelope.ts';
-import { ERROR_CODES, type ErrorName } from './protocol/replies.ts';
+import { ERROR_CODES } from './protocol/replies.ts';
 import type { Wire } from './protocol/wire.ts';
 
 /** Returns the reply to a request of `client`; undefined for an unknown type of request. */
@@ -81,7 +81,7 @@ function operationOf(request: Body): ((value: string | undefined) => Outcome<Bod
   }
 }
 
-function errorBody(name: ErrorName, text: string): Body {
+function errorBody(name: keyof typeof ERROR_CODES, text: string): Body {
   return { type: 'error', code: ERROR_CODES[name].code, text };
 }
 

@@ -23,7 +23,7 @@ export type DifferenceKind =
   | 'failed-job'
   | 'repeated-effect';
 
-export type FlawKind = Extract<DifferenceKind, 'broken-invariant' | 'failed-job' | 'repeated-effect'>;
+type FlawKind = Extract<DifferenceKind, 'broken-invariant' | 'failed-job' | 'repeated-effect'>;
 
 const FLAW_KINDS: readonly FlawKind[] = ['broken-invariant', 'failed-job', 'repeated-effect'];
 

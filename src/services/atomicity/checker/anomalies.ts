@@ -1,20 +1,4 @@
-import type { FlawKind } from './accept.ts';
-
-export type AnomalyKind =
-  | FlawKind
-  | 'lost-update'
-  | 'duplicate-insert'
-  | 'write-skew'
-  | 'lost-write'
-  | 'partial-write'
-  | 'repeated-write'
-  | 'double-success'
-  | 'failed-but-applied'
-  | 'unexpected-error'
-  | 'wrong-reply'
-  | 'not-atomic';
-
-export const ANOMALIES: Readonly<Record<AnomalyKind, string>> = {
+export const ANOMALIES = {
   'lost-update': 'A request or job read a row and later overwrote a concurrent change to that row.',
   'duplicate-insert': 'Two requests or jobs looked for the same row, and then both inserted it.',
   'write-skew': 'Two requests or jobs each acted on data that the other was about to change.',
@@ -30,7 +14,9 @@ export const ANOMALIES: Readonly<Record<AnomalyKind, string>> = {
   'failed-job': 'A job failed although nothing ran at the same time, and no fault was injected.',
   'broken-invariant': "One of the test's invariants did not hold at the end of a trial.",
   'not-atomic': 'The requests ended in a state that no serial order produces.',
-};
+} as const;
+
+export type AnomalyKind = keyof typeof ANOMALIES;
 
 export const FIXES: Readonly<Partial<Record<AnomalyKind, string>>> = {
   'lost-update':

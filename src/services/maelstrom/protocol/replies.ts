@@ -5,28 +5,11 @@ import { stringifyJson } from '../../../history/json/exact-json.ts';
 import { cite, sentence } from '../../../history/text/sentence.ts';
 import { type Body, excerpt } from './envelope.ts';
 
-export type ErrorName =
-  | 'timeout'
-  | 'node-not-found'
-  | 'not-supported'
-  | 'temporarily-unavailable'
-  | 'malformed-request'
-  | 'crash'
-  | 'abort'
-  | 'key-does-not-exist'
-  | 'key-already-exists'
-  | 'precondition-failed'
-  | 'txn-conflict';
-
-/** An error code that Maelstrom defines. */
-interface ErrorCode {
-  readonly code: number;
-  /** Whether the request certainly had no effect, and never will. */
-  readonly isDefinite: boolean;
-}
-
-/** Maelstrom's error codes by name (its resources/errors.edn). Any other code is indefinite. */
-export const ERROR_CODES: Readonly<Record<ErrorName, ErrorCode>> = {
+/**
+ * Maelstrom's error codes by name (its resources/errors.edn). An error is definite if the request certainly had no
+ * effect, and never will. Any other code is indefinite.
+ */
+export const ERROR_CODES = {
   timeout: { code: 0, isDefinite: false },
   'node-not-found': { code: 1, isDefinite: true },
   'not-supported': { code: 10, isDefinite: true },
@@ -38,7 +21,7 @@ export const ERROR_CODES: Readonly<Record<ErrorName, ErrorCode>> = {
   'key-already-exists': { code: 21, isDefinite: true },
   'precondition-failed': { code: 22, isDefinite: true },
   'txn-conflict': { code: 30, isDefinite: true },
-};
+} as const;
 
 /** The `code` of a reply that does not have the form that the workload specifies. */
 export const MALFORMED_REPLY = 'malformed reply';
