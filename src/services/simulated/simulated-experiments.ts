@@ -11,7 +11,7 @@ import { Stopped } from '../atomicity/experiments/experimenter.ts';
 import { runExperiments } from '../atomicity/experiments/run-experiments.ts';
 import { ServiceUnderTest } from '../atomicity/experiments/service-under-test.ts';
 import type { AtomicWorkload } from '../atomicity/workload.ts';
-import type { CallSource } from '../definition/calls/interceptor.ts';
+import type { CallLayer } from '../definition/calls/call-layer.ts';
 import { startOrderOf } from '../definition/nodes/role-life.ts';
 import { ServiceError } from '../definition/tests/service-error.ts';
 import {
@@ -44,7 +44,7 @@ interface Options {
   readonly test: ServiceTest;
   readonly plan: Plan;
   readonly sharedModules: Readonly<Record<string, unknown>>;
-  readonly calls: CallSource;
+  readonly calls: CallLayer;
   readonly supervised: ReadonlyMap<string, SupervisedHosts>;
   readonly operator: RoleOperator | undefined;
   readonly onProgress: RunOptions['onProgress'];

@@ -1,9 +1,9 @@
 import type { Operation } from '../../../history/operation.generated.ts';
-import type { CallSource } from '../../definition/calls/interceptor.ts';
+import type { CallLayer } from '../../definition/calls/call-layer.ts';
 
 /** Everything that experiments need from a runner, apart from their own process's timers and sockets. */
 export interface Environment {
-  readonly calls: CallSource;
+  readonly calls: CallLayer;
   /** Whether time is virtual, so that waiting costs almost nothing. */
   readonly isSimulated: boolean;
   /** A monotonic clock that also works in the callbacks of `calls`. */

@@ -1,16 +1,21 @@
 import { dirname } from 'node:path';
 import { hostsOf, type Test } from '../tests/test.ts';
-import type { ServiceCall } from './call.ts';
+import type { CallReply, ServiceCall } from './call.ts';
 import { CallConnection, type Transport } from './call-connection.ts';
 import { httpProtocol } from './http-protocol.ts';
-import type { CallSource, HeldCall, HeldMessage } from './interceptor.ts';
+import type { HeldCall, HeldMessage, UnsentReply } from './interceptor.ts';
 import { type Transaction, TransactionTracker } from './transactions.ts';
 
-/** Turns the bytes of the connections of one run into calls. It does no I/O, so both runners use it. */
-export class CallLayer implements CallSource {
+/**
+ * Turns the bytes of the connections of one run into calls. It does no I/O, so both runners use it. Calls from the
+ * test's clients and hooks are not included.
+ */
+export class CallLayer {
   /** Called when `findsSources` changes. */
   onFindsSources: ((isOn: boolean) => void) | undefined = undefined;
-  onEarlierReply?: NonNullable<CallSource['onEarlierReply']>;
+  /** Receives replies to calls that were forwarded before `intercept`, such as a worker's first wait on its queue. */
+  onEarlierReply?: (call: ServiceCall, reply?: CallReply, unsent?: UnsentReply) => void;
+  /** A logical clock that the interceptor may advance, to learn when each call was sent. */
   turn = 0;
   #findsSources = false;
   readonly #directory: string;
@@ -30,6 +35,10 @@ export class CallLayer implements CallSource {
     this.#roles = new Map(Object.keys(test.nodes).flatMap((role) => hostsOf(test, role).map((host) => [host, role])));
   }
 
+  /**
+   * Whether to record the `source` line of calls from simulated `node()` hosts. This captures a stack trace for every
+   * promise, so enable it only for calls that will be shown. Sources from SQL comments are always recorded.
+   */
   get findsSources(): boolean {
     return this.#findsSources;
   }
@@ -39,10 +48,12 @@ export class CallLayer implements CallSource {
     this.#findsSources = isOn;
   }
 
+  /** The servers that received server-to-server traffic which could not be split into calls. */
   get opaqueHosts(): readonly string[] {
     return [...this.#opaqueHosts].sort();
   }
 
+  /** Passes all future calls to `onCall`, and notifications such as NOTIFY to `onPush`. Until then, nothing is held. */
   intercept(onCall: (held: HeldCall) => void, onPush?: (message: HeldMessage) => void): void {
     this.#onCall = onCall;
     this.#onPush = onPush;

@@ -7,7 +7,7 @@ import type { CallReply, ServiceCall } from './call.ts';
 export interface HeldCall {
   readonly call: ServiceCall;
   /**
-   * The value of `CallSource.turn` when the call's bytes arrived. The call may have been queued behind another held
+   * The value of `CallLayer.turn` when the call's bytes arrived. The call may have been queued behind another held
    * call since.
    */
   readonly turn: number;
@@ -39,21 +39,4 @@ export interface UnsentReply {
   lose(): void;
   /** Holds this reply and all later replies on the connection. Returns a function that releases them. */
   stall(): () => void;
-}
-
-/** The calls between a run's servers. Calls from the test's clients and hooks are not included. */
-export interface CallSource {
-  /** Passes all future calls to `onCall`, and notifications such as NOTIFY to `onPush`. Until then, nothing is held. */
-  intercept(onCall: (held: HeldCall) => void, onPush?: (message: HeldMessage) => void): void;
-  /** Receives replies to calls that were forwarded before `intercept`, such as a worker's first wait on its queue. */
-  onEarlierReply?: (call: ServiceCall, reply?: CallReply, unsent?: UnsentReply) => void;
-  /** A logical clock that the interceptor may advance, to learn when each call was sent. */
-  turn: number;
-  /**
-   * Whether to record the `source` line of calls from simulated `node()` hosts. This captures a stack trace for every
-   * promise, so enable it only for calls that will be shown. Sources from SQL comments are always recorded.
-   */
-  findsSources?: boolean;
-  /** The servers that received server-to-server traffic which could not be split into calls. */
-  readonly opaqueHosts: readonly string[];
 }
