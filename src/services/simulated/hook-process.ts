@@ -2,10 +2,10 @@ import type { Task } from '../../simulation/task.ts';
 import { MICROS_PER_MILLI } from '../../support/units.ts';
 import type { HostContext, LiveHost } from '../definition/nodes/live-role.ts';
 import type { Machine } from '../definition/nodes/node-implementation.ts';
-import { PROBE_MILLIS, startTimeoutOf } from '../definition/nodes/role-life.ts';
+import { contextOfRole, PROBE_MILLIS, startTimeoutOf } from '../definition/nodes/role-life.ts';
 import type { ServiceTest } from '../definition/tests/test.ts';
 import { runningProcess } from '../hosts/node/process/context.ts';
-import { describeHost, roleContext } from './commands/role-context.ts';
+import { describeHost } from './commands/role-context.ts';
 import { spawnTestProcess, type TestProcess } from './test-process.ts';
 
 type Hook = 'ready' | 'leader' | 'afterReady' | 'promote';
@@ -37,15 +37,9 @@ export class HookProcess {
 
   /** @param user the name of the function that receives the context, for error messages */
   contextOf(role: string, user: string, host?: string): HostContext {
-    const { hosts, hostsOf, directory } = roleContext(this.#test, role, this.lost);
-    const guard = (described: LiveHost): LiveHost => withoutData(described, user);
-    const context = {
-      directory,
-      hosts: hosts.map(guard),
-      hostsOf: (other: string): readonly LiveHost[] => hostsOf(other).map(guard),
-      ...(host !== undefined && { host: guard(describeHost(this.#test, host)) }),
-    };
-    return context as HostContext;
+    const describe = (name: string): LiveHost => withoutData(describeHost(this.#test, name), user);
+    const context = contextOfRole(this.#test, role, describe, this.lost);
+    return { ...context, ...(host !== undefined && { host: describe(host) }) } as HostContext;
   }
 }
 

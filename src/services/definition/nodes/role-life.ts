@@ -1,7 +1,10 @@
 // The rules for starting roles and calling their hooks, which are the same in simulated and live runs.
+import { dirname } from 'node:path';
+import { parseName } from '../../../support/unknown-name-error.ts';
 import { describeError, isClientBug } from '../clients/client-errors.ts';
 import { ServiceError } from '../tests/service-error.ts';
-import { isDependency, type Test } from '../tests/test.ts';
+import { hostsOf, isDependency, type Test } from '../tests/test.ts';
+import type { LiveHost, RoleContext } from './live-role.ts';
 
 /** The default of `startTimeoutMillis`. */
 export const READY_MILLIS = 120_000;
@@ -71,4 +74,18 @@ export function hookFailure(role: string, hook: string, error: unknown, output: 
 /** The note for a run that continued without a damaged host. */
 export function describeAbandoned(host: string): string {
   return `${host} did not start with its damaged disk, so the other hosts answered the final operations.`;
+}
+
+/** @param lost the hosts that a `fail-over` has removed, or that were given up with a damaged disk */
+export function contextOfRole(
+  test: Pick<Test, 'nodes' | 'file'>,
+  role: string,
+  describe: (host: string) => LiveHost,
+  lost: readonly string[] = [],
+): RoleContext {
+  const remaining = (name: string): readonly LiveHost[] =>
+    hostsOf(test, parseName('role', name, Object.keys(test.nodes))).flatMap((host) =>
+      lost.includes(host) ? [] : [describe(host)],
+    );
+  return { hosts: remaining(role), hostsOf: remaining, directory: dirname(test.file) };
 }

@@ -6,7 +6,6 @@ import { describeExit } from '../../../history/text/exit.ts';
 import type { FaultKind } from '../../../nemesis/faults/catalogue.ts';
 import { isCustomKind } from '../../../nemesis/faults/custom.ts';
 import { attempt } from '../../../support/attempt.ts';
-import { UnknownNameError } from '../../../support/unknown-name-error.ts';
 import { CallLayer } from '../../definition/calls/call-layer.ts';
 import {
   type Argv,
@@ -26,6 +25,7 @@ import {
   WORKER_IDLE_MILLIS,
 } from '../../definition/nodes/readiness.ts';
 import {
+  contextOfRole,
   describeExits,
   describeReadyError,
   describeSlowStart,
@@ -118,7 +118,7 @@ export class LiveCluster {
   /** Roles in start order: stores and fakes first, and otherwise as listed in the test. */
   readonly #roles: readonly string[];
   readonly #mayWipe: boolean;
-  readonly #lost = new Set<string>();
+  readonly #lost: string[] = [];
   readonly #readiness: DefaultReadiness;
   /** The processes that each store had when it was last ready. */
   readonly #readyStores = new Map<string, string>();
@@ -225,7 +225,7 @@ export class LiveCluster {
 
   /** Removes a host from its role for the rest of the run. */
   retire({ name }: RunningHost): void {
-    this.#lost.add(name);
+    this.#lost.push(name);
   }
 
   /** Retires a host, and promotes another host in the same role. */
@@ -387,11 +387,7 @@ export class LiveCluster {
   }
 
   #contextOf(role: string): RoleContext {
-    const remaining = (name: string): readonly LiveHost[] => {
-      if (!Object.hasOwn(this.test.nodes, name)) throw new UnknownNameError('role', name, Object.keys(this.test.nodes));
-      return hostsOf(this.test, name).flatMap((host) => (this.#lost.has(host) ? [] : [this.describe(host)]));
-    };
-    return { hosts: remaining(role), hostsOf: remaining, directory: dirname(this.test.file) };
+    return contextOfRole(this.test, role, (host) => this.describe(host), this.#lost);
   }
 
   hostContextOf(name: string): HostContext {

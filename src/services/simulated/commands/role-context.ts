@@ -1,7 +1,6 @@
-import { dirname } from 'node:path';
-import { UnknownNameError } from '../../../support/unknown-name-error.ts';
 import { type LiveHost, OWN_PORTS, type RoleContext } from '../../definition/nodes/live-role.ts';
-import { allHosts, hostsOf, type Test } from '../../definition/tests/test.ts';
+import { contextOfRole } from '../../definition/nodes/role-life.ts';
+import { allHosts, type Test } from '../../definition/tests/test.ts';
 import { HOST_FOLDER } from '../../hosts/linux/session.ts';
 import { addressOf } from '../../hosts/tcp/addresses.ts';
 
@@ -16,11 +15,6 @@ export function describeHost(test: Nodes, name: string): LiveHost {
   return { name, address, bind: address, data: `${DATA_ROOT}/${name}`, ...OWN_PORTS };
 }
 
-/** @param lost the hosts that a `fail-over` has removed */
-export function roleContext(test: Nodes, role: string, lost: readonly string[] = []): RoleContext {
-  const remaining = (name: string): readonly LiveHost[] => {
-    if (!Object.hasOwn(test.nodes, name)) throw new UnknownNameError('role', name, Object.keys(test.nodes));
-    return hostsOf(test, name).flatMap((host) => (lost.includes(host) ? [] : [describeHost(test, host)]));
-  };
-  return { hosts: remaining(role), hostsOf: remaining, directory: dirname(test.file) };
+export function roleContext(test: Nodes, role: string): RoleContext {
+  return contextOfRole(test, role, (host) => describeHost(test, host));
 }
