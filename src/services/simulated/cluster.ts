@@ -52,17 +52,6 @@ export interface ClusterOptions {
   readonly recordsCalls?: boolean;
 }
 
-/** The parts of a host that are needed to describe its waits. */
-interface WaitingHost {
-  readonly name: string;
-  readonly isClient: boolean;
-  readonly tcp: TcpStack;
-  /** The protocol of incoming connections. Default: HTTP. */
-  readonly protocol: Protocol | undefined;
-  /** Set for a store that is running. */
-  readonly store: BootedStore | undefined;
-}
-
 /** The hosts of one run of services: nodes of a simulation that have TCP and can run Node processes. */
 export class SimulatedCluster {
   /** The server that the `leader` hook last returned. */
@@ -152,12 +141,7 @@ export class SimulatedCluster {
     this.#options.onOutput?.(server, 'stdout', text);
   }
 
-  /** Whether the server has accepted a connection so far. */
-  hasAccepted(server: string): boolean {
-    return this.#stacks.get(server)!.hasAccepted;
-  }
-
-  tcpOf(name: string): Pick<TcpStack, 'hasConnected' | 'holdConnections' | 'listensOn'> {
+  tcpOf(name: string): TcpStack {
     return this.#stacks.get(name)!;
   }
 
@@ -176,12 +160,6 @@ export class SimulatedCluster {
   /** The hosts that listen on some port now. */
   listeners(): readonly string[] {
     return [...this.#stacks].flatMap(([name, { isListening }]) => (isListening ? [name] : []));
-  }
-
-  /** The addresses and ports that a host listened on but that other hosts could not reach. */
-  hiddenListenersOf(name: string): readonly string[] {
-    const { history, address } = this.#stacks.get(name)!;
-    return history.hiddenFrom(address);
   }
 
   /** The number of packets sent by the given hosts (default: all hosts). */
@@ -218,18 +196,26 @@ export class SimulatedCluster {
   }
 
   /**
-   * Describes what each process is waiting for: its unanswered requests and the locks that block them. Call this inside
-   * `run`, but only after the last event, because querying a real server would affect later events.
+   * Describes what each process is waiting for, from cause to effect: locks in stores, then each server's unanswered
+   * requests by peer, then all clients together. Call this inside `run`, but only after the last event, because querying
+   * a real server would affect later events.
    */
   describeWaits(): readonly string[] {
-    const hosts = [...this.#chassis].map(([node, { tcp }]) => ({
-      name: node.name,
-      isClient: node.role === 'client',
-      tcp,
-      protocol: this.#protocols.get(node.name),
-      store: node.isRunning ? this.#stores.get(node) : undefined,
-    }));
-    return describeWaits(hosts);
+    const nodes = [...this.#chassis.keys()];
+    const locks = nodes
+      .filter(({ isRunning }) => isRunning)
+      .flatMap((node) => (this.#stores.get(node)?.describeLocks?.() ?? []).map((text) => `In ${node.name}, ${text}`));
+    const waiters = groupBy(nodes, ({ name, role }) => (role === 'client' ? 'Clients wait' : `${name} waits`));
+    const requests = [...waiters].flatMap(([subject, members]) => {
+      const outgoing = members.flatMap(({ name }) => this.tcpOf(name).outgoing());
+      return nodes.flatMap(({ name }) => {
+        const waits = outgoing
+          .filter(([own]) => own.peer === name)
+          .flatMap(([own, server]) => describeWait(own, server, this.#protocols.get(name) ?? httpProtocol) ?? []);
+        return waits.length === 0 ? [] : [`${subject} for ${name}: ${listOf(waits)}`];
+      });
+    });
+    return [...locks, ...requests];
   }
 
   /**
@@ -322,27 +308,6 @@ export class SimulatedCluster {
     };
     return chassis;
   }
-}
-
-/**
- * Describes waits from cause to effect: locks in stores, then each server's unanswered requests by peer, then all
- * clients together.
- */
-function describeWaits(hosts: readonly WaitingHost[]): readonly string[] {
-  const locks = hosts.flatMap(({ name, store }) =>
-    (store?.describeLocks?.() ?? []).map((text) => `In ${name}, ${text}`),
-  );
-  const waiters = groupBy(hosts, ({ name, isClient }) => (isClient ? 'Clients wait' : `${name} waits`));
-  const requests = [...waiters].flatMap(([subject, members]) => {
-    const outgoing = members.flatMap(({ tcp }) => tcp.outgoing());
-    return hosts.flatMap(({ name, protocol = httpProtocol }) => {
-      const waits = outgoing
-        .filter(([own]) => own.peer === name)
-        .flatMap(([own, server]) => describeWait(own, server, protocol) ?? []);
-      return waits.length === 0 ? [] : [`${subject} for ${name}: ${listOf(waits)}`];
-    });
-  });
-  return [...locks, ...requests];
 }
 
 /** The first request on a connection that has no answer; undefined if there is none. */

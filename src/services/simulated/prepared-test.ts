@@ -211,7 +211,7 @@ export class PreparedTest {
   #noteWiring({ recorder }: Simulation, cluster: SimulatedCluster): void {
     const unused = Object.entries(this.#test.nodes)
       .flatMap(([role, { isStore }]) => (isStore === true ? hostsOf(this.#test, role) : []))
-      .filter((host) => !cluster.hasAccepted(host))
+      .filter((host) => !cluster.tcpOf(host).hasAccepted)
       .map(
         (host) => `Nothing connected to "${host}". Check the service's env, and that some operation uses this store.`,
       );

@@ -323,14 +323,15 @@ export class RoleOperator implements Operator {
   }
 
   #whyNotListening(name: string): string | undefined {
-    if (this.#cluster.listeners().includes(name)) {
+    const tcp = this.#cluster.tcpOf(name);
+    if (tcp.isListening) {
       this.#possibleWorkers.delete(name);
-      const open = this.#portWait.expectedOf(name).filter((port) => this.#cluster.tcpOf(name).listensOn(port));
+      const open = this.#portWait.expectedOf(name).filter((port) => tcp.listensOn(port));
       // Virtual time passes only while a program waits.
       return this.#portWait.whyNotReady(name, open, () => true);
     }
-    if (this.#isIdleWorker(name)) return void this.#cluster.tcpOf(name).holdConnections();
-    const [hidden] = this.#cluster.hiddenListenersOf(name);
+    if (this.#isIdleWorker(name)) return void tcp.holdConnections();
+    const [hidden] = tcp.history.hiddenFrom(tcp.address);
     return hidden === undefined
       ? describeNotListening(this.#possibleWorkers.has(name))
       : `it listens on ${hidden}, which other hosts cannot reach; make it listen on 0.0.0.0`;

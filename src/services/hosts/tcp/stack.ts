@@ -57,6 +57,8 @@ export class TcpStack implements EndpointOwner {
   readonly peers: Set<string> = new Set();
   /** Whether the host has tried to connect to another host since it last booted. */
   hasConnected = false;
+  /** Whether any boot has accepted a connection, not counting connections from hooks. */
+  hasAccepted = false;
   onSend: ((to: string, packet: Packet) => void) | undefined = undefined;
   /** Returns the call layer's tap for a connection from a host, if the connection should have one. */
   tapFor: (peer: string) => Tap | undefined = () => undefined;
@@ -79,7 +81,6 @@ export class TcpStack implements EndpointOwner {
   #connects = 0;
   #isPowered = true;
   #isBatching = false;
-  #hasAccepted = false;
 
   /**
    * @param stacks all hosts' stacks, by name
@@ -106,11 +107,6 @@ export class TcpStack implements EndpointOwner {
 
   get nowMicros(): number {
     return this.#simulation.kernel.nowMicros;
-  }
-
-  /** Whether any boot has accepted a connection, not counting connections from hooks. */
-  get hasAccepted(): boolean {
-    return this.#hasAccepted;
   }
 
   /** The program's open outgoing connections, each paired with the server's endpoint if that still exists. */
@@ -323,7 +319,7 @@ export class TcpStack implements EndpointOwner {
     const listener = listeners[endpoint.remotePort % listeners.length];
     if (listener === undefined) this.history.addRefusal(endpoint.peer, endpoint.local);
     if (listener === undefined || segment.kind !== 'syn') return endpoint.reset();
-    this.#hasAccepted ||= endpoint.peer !== this.#simulation.kernel.network.spared;
+    this.hasAccepted ||= endpoint.peer !== this.#simulation.kernel.network.spared;
     if (--listener.room < 0) this.#program?.noteLimit('backlog');
     endpoint.receive(segment);
     endpoint.open();
