@@ -9,15 +9,13 @@ import { READY_MILLIS } from '../definition/nodes/role-life.ts';
 import { findDefinition } from '../definition/tests/defined-faults.ts';
 import { ServiceError } from '../definition/tests/service-error.ts';
 import { allHosts, isSupervised, roleOf, type TestContent, whyUntouchable } from '../definition/tests/test.ts';
-import { within } from '../support/within.ts';
+import { sleep, within } from '../support/within.ts';
 
 const CALL_MILLIS = 30_000;
 const RETRY_MILLIS = 250;
 
 /** The note for a fault that would have overlapped with a slow `start` or `stop`. */
 export const LEFT_OUT = 'A fault was skipped because the previous one had not ended; raise faultMillis.';
-
-const sleep = (millis: number): Promise<void> => new Promise((resolve) => void setTimeout(resolve, millis));
 
 /** The runner features that custom faults need. */
 export interface FaultEnvironment {

@@ -1,10 +1,8 @@
 import { outcomeOfError, Refused } from '../definition/clients/client-errors.ts';
+import { sleep } from '../support/within.ts';
 
 const POLL_MILLIS = 100;
 const WAIT_MILLIS = 50_000;
-
-/** Uses the global timer, so that in a simulated process it uses that process's clock. */
-export const sleep = (millis: number): Promise<void> => new Promise((resolve) => void setTimeout(resolve, millis));
 
 /**
  * Awaits a request that is never retried. If its error proves that the request had no effect, throws `Refused` instead.

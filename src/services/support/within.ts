@@ -1,3 +1,6 @@
+/** Uses the global timer, so that in a simulated process it uses that process's clock. */
+export const sleep = (millis: number): Promise<void> => new Promise((resolve) => void setTimeout(resolve, millis));
+
 /**
  * Waits for a promise with a timeout. The operation itself continues after the timeout.
  *

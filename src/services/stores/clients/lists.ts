@@ -7,7 +7,7 @@ import { Random } from '../../../workloads/random.ts';
 import { outcomeOfError, Refused } from '../../definition/clients/client-errors.ts';
 import { InvalidResultError } from '../../definition/tests/service-error.ts';
 import type { ClientContext } from '../../definition/tests/test-definition.ts';
-import { sleep } from '../requests.ts';
+import { sleep } from '../../support/within.ts';
 import type { DatabaseClient } from './database-client.ts';
 
 /**

@@ -3,12 +3,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { entryFile } from '../../../support/package-files.ts';
 import type { LiveHost, LiveRole, ProcessCommand, RoleContext } from '../../definition/nodes/live-role.ts';
-import type {
-  BootedStore,
-  ConnectionHandler,
-  Machine,
-  SupervisedRole,
-} from '../../definition/nodes/node-implementation.ts';
+import type { BootedStore, Machine, SupervisedRole } from '../../definition/nodes/node-implementation.ts';
 import { handlerFor, type Peer, type StoreSession } from '../../hosts/tcp/session.ts';
 import { SERVICE_PROGRAMS } from '../../support/programs.ts';
 import { formatFlags, type ServerSettings, type StoreOptions } from '../command-store.ts';
@@ -19,7 +14,7 @@ import { openSession, query } from './connection.ts';
 import { openDemotable } from './demotion.ts';
 import { PORT, POSTGRES } from './engine.ts';
 import { initdb, initdbFromCache, programPath } from './programs.ts';
-import { type Queries, runQueries } from './query.ts';
+import { type Connect, type Queries, runQueries } from './query.ts';
 import { createRelay, relayToSocket } from './relay.ts';
 import { sendSchema } from './schema.ts';
 import { Startup } from './startup.ts';
@@ -38,8 +33,6 @@ const formatSource = (host: string): string => `host=${host} port=${PORT} user=$
 /** Turns read-only mode on or off. Connects over the server's Unix socket, which network faults don't affect. */
 const demote = ({ data }: LiveHost, isDemoted: boolean): Promise<string> =>
   query(data, `alter system set default_transaction_read_only = ${isDemoted}`, 'select pg_reload_conf()');
-
-type Connect = (handler: ConnectionHandler) => Peer;
 
 export const isPostgresPrimary = async (host: string): Promise<boolean> =>
   (await query(host, 'select pg_is_in_recovery()')) === 'f';
@@ -178,13 +171,9 @@ function addSession(
       terminate() {
         if (pid === undefined) return;
         isTerminating = true;
-        runQueries(
-          (_port, handler) => connect(handler),
-          terminateBackend(pid),
-          (result) => {
-            if (!('rows' in result)) session.close();
-          },
-        );
+        runQueries(connect, terminateBackend(pid), (result) => {
+          if (!('rows' in result)) session.close();
+        });
       },
     };
   });

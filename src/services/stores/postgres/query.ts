@@ -2,7 +2,8 @@ import { DatabaseError, serialize } from 'pg-protocol';
 import type { BackendMessage, DataRowMessage, Field, RowDescriptionMessage } from 'pg-protocol/dist/messages.js';
 import { Parser } from 'pg-protocol/dist/parser.js';
 import { parseJson, withoutBigints } from '../../../history/json/exact-json.ts';
-import type { Querier, QueryResult, QueryRows } from '../../definition/nodes/node-implementation.ts';
+import type { ConnectionHandler, Querier, QueryResult, QueryRows } from '../../definition/nodes/node-implementation.ts';
+import type { Peer } from '../../hosts/tcp/session.ts';
 import { INTERNAL, PORT, POSTGRES } from './engine.ts';
 
 /** The classes of SQLSTATE that concern the server or other sessions, not the query. */
@@ -23,14 +24,13 @@ const SCANS = `
 /** A generator that yields queries, receives each query's rows, and returns the overall result. */
 export type Queries = Generator<string, QueryRows, QueryRows['rows']>;
 
+/** Opens a connection to the server. */
+export type Connect = (handler: ConnectionHandler) => Peer;
+
 type Scans = readonly { readonly name: string; readonly path: string; readonly scans: number }[];
 
 /** Runs queries in order on a new superuser connection, stopping at the first error. */
-export function runQueries(
-  connect: Parameters<Querier>[0],
-  queries: Queries,
-  done: (result: QueryResult) => void,
-): void {
+export function runQueries(connect: Connect, queries: Queries, done: (result: QueryResult) => void): void {
   const parser = new Parser();
   let columns: readonly Field[] | undefined;
   let rows: Record<string, unknown>[] = [];
@@ -61,7 +61,7 @@ export function runQueries(
     else if (message.name === 'dataRow') rows.push(rowOf(columns!, (message as DataRowMessage).fields));
     else if (message.name === 'readyForQuery') advance();
   };
-  const connection = connect(PORT, {
+  const connection = connect({
     onData: (bytes) => parser.parse(bytes, receive),
     onEnd: () => finish({ failure: 'the server closed the connection' }),
     onError: (code) => finish({ failure: code }),
@@ -93,7 +93,8 @@ function valueOf(type: number, text: string | null): unknown {
  * Runs the query of an invariant, and finds the tables that it has examined. The server's counters also cover views and
  * functions, which neither the text nor the plan of the query would show.
  */
-export const queryPostgres: Querier = (connect, sql, done) => runQueries(connect, withTables(sql), done);
+export const queryPostgres: Querier = (connect, sql, done) =>
+  runQueries((handler) => connect(PORT, handler), withTables(sql), done);
 
 function* withTables(sql: string): Queries {
   // Use a transaction so that the scan counters aren't reset, and disable parallel workers, which count separately.

@@ -2,10 +2,9 @@ import { connect } from 'node:net';
 import { join } from 'node:path';
 import { serialize } from 'pg-protocol';
 import type { Front } from '../../definition/nodes/live-role.ts';
-import type { ConnectionHandler } from '../../definition/nodes/node-implementation.ts';
 import type { Peer, StoreSession } from '../../hosts/tcp/session.ts';
 import { POSTGRES, type PostgresServer, SOCKET } from './engine.ts';
-import { type Queries, runQueries } from './query.ts';
+import { type Connect, type Queries, runQueries } from './query.ts';
 import { Startup } from './startup.ts';
 import { fatalError } from './wire.ts';
 
@@ -22,7 +21,7 @@ function* listRoles(): Queries {
  *
  * @param connect opens a connection to the server
  */
-export function createRelay(connect: (handler: ConnectionHandler) => Peer): PostgresServer {
+export function createRelay(connect: Connect): PostgresServer {
   const users = new Map([[POSTGRES, POSTGRES]]);
   const cancel = (request: Buffer): void => {
     const server = connect({ onData: ignore, onEnd: () => server.close(), onError: ignore });
@@ -43,19 +42,15 @@ export function createRelay(connect: (handler: ConnectionHandler) => Peer): Post
     };
     if (users.has(user)) begin();
     else
-      runQueries(
-        (_port, handler) => connect(handler),
-        listRoles(),
-        (result) => {
-          if (isClosed) return;
-          if (!('rows' in result)) {
-            client.write(fatalError(CANNOT_CONNECT_NOW, 'failure' in result ? result.failure : result.invalid));
-            return close();
-          }
-          users.set(user, result.rows.some(({ rolname }) => rolname === user) ? user : POSTGRES);
-          begin();
-        },
-      );
+      runQueries(connect, listRoles(), (result) => {
+        if (isClosed) return;
+        if (!('rows' in result)) {
+          client.write(fatalError(CANNOT_CONNECT_NOW, 'failure' in result ? result.failure : result.invalid));
+          return close();
+        }
+        users.set(user, result.rows.some(({ rolname }) => rolname === user) ? user : POSTGRES);
+        begin();
+      });
     return { receive: (bytes) => (server === undefined ? void early.push(bytes) : server.write(bytes)), close };
   };
   return { open, cancel };

@@ -2,6 +2,7 @@
 // replicas rejects the same commands as a replica does, even in scripts and transactions. So `min-replicas-to-write` is
 // raised for the duration of each request.
 import type { DemotableSession, Peer, StoreSession } from '../../hosts/tcp/session.ts';
+import { encodeCommand } from './resp.ts';
 
 /** The reply of a replica to a write, without its code. */
 export const READ_ONLY_TEXT = "You can't write against a read only replica.";
@@ -11,7 +12,7 @@ const NO_REPLICAS = /(?<=(?:^|\r\n)-(?:EXECABORT [^\r]*)?)NOREPLICAS Not enough 
 /** Makes the sessions of a real server demotable. `open` must answer each request before it returns. */
 export function withDemotion(open: (peer: Peer) => StoreSession, password: string): (peer: Peer) => DemotableSession {
   const requireReplicas = (admin: StoreSession, count: number): void =>
-    admin.receive(encodeCommand('CONFIG', 'SET', 'min-replicas-to-write', String(count)));
+    admin.receive(encodeCommand(['CONFIG', 'SET', 'min-replicas-to-write', count]));
   return (peer) => {
     let isDemoted = false;
     const asReplica = (bytes: Uint8Array): Buffer =>
@@ -26,7 +27,7 @@ export function withDemotion(open: (peer: Peer) => StoreSession, password: strin
       receive(bytes) {
         if (!isDemoted) return session.receive(bytes);
         const admin = open({ write: () => undefined, close: () => undefined });
-        if (password !== '') admin.receive(encodeCommand('AUTH', password));
+        if (password !== '') admin.receive(encodeCommand(['AUTH', Buffer.from(password).toString('latin1')]));
         requireReplicas(admin, 1);
         session.receive(bytes);
         requireReplicas(admin, 0);
@@ -34,10 +35,4 @@ export function withDemotion(open: (peer: Peer) => StoreSession, password: strin
       },
     };
   };
-}
-
-function encodeCommand(...words: readonly string[]): Buffer {
-  return Buffer.from(
-    `*${words.length}\r\n${words.map((word) => `$${Buffer.byteLength(word)}\r\n${word}\r\n`).join('')}`,
-  );
 }

@@ -3,7 +3,7 @@ import type { ServerAddress } from '../../definition/nodes/live-role.ts';
 import { type Gateway, MessageStream, newDatabaseName, oneDatabase, RefusedRequest } from '../gateway/gateway.ts';
 import { SNAPSHOT_PASSWORD } from './connection.ts';
 import { readCommand } from './protocol.ts';
-import { parseValue } from './resp.ts';
+import { encodeCommand, parseValue } from './resp.ts';
 
 /** Each character stands for one byte. */
 type Words = readonly string[];
@@ -48,7 +48,7 @@ export async function openRedis(address: ServerAddress): Promise<Gateway> {
       sessions.add(closed);
       const translate = translatorFor(database, use);
       await server.relay(client, async () =>
-        encode(translate((await client.read(readCommand)).words.map((word) => word.toString('latin1')))),
+        encodeCommand(translate((await client.read(readCommand)).words.map((word) => word.toString('latin1')))),
       );
     },
     async close() {
@@ -109,12 +109,8 @@ export function isServerWideScript(script: string): boolean {
   return [...script.matchAll(SERVER_WIDE_CALL)].some(([, name]) => names.includes(name!));
 }
 
-function encode(words: Words): Buffer {
-  return Buffer.from(`*${words.length}\r\n${words.map((word) => `$${word.length}\r\n${word}\r\n`).join('')}`, 'latin1');
-}
-
 async function call(server: MessageStream, ...words: Words): Promise<string> {
-  server.write(encode(words));
+  server.write(encodeCommand(words));
   const { type, bytes } = await server.read((input) => {
     const value = parseValue(input, 0);
     return value && { ...value, length: value.end };

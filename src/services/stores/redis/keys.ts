@@ -7,7 +7,7 @@ import { changesOfTable, type Snapshot } from '../../definition/nodes/snapshot.t
 import { importPackage } from '../../support/machine.ts';
 import { keyPatternOf } from './command.ts';
 import { PORT } from './connection.ts';
-import { parseValue, type RespValue } from './resp.ts';
+import { encodeCommand, parseValue, type RespValue } from './resp.ts';
 
 /**
  * Keys that expire within this time are treated as already gone. Otherwise an experiment's result would depend on how
@@ -247,8 +247,7 @@ async function openSession(host: string): Promise<Send> {
   return <Reply>(...words: readonly (string | number)[]) =>
     new Promise<Reply>((resolve, reject) => {
       waiting.push((reply) => (reply instanceof Error ? reject(reply) : resolve(toData(reply) as Reply)));
-      const items = words.map((word) => `$${String(word).length}\r\n${word}\r\n`);
-      socket.write(`*${words.length}\r\n${items.join('')}`, 'latin1', (error) => error && fail(error));
+      socket.write(encodeCommand(words), (error) => error && fail(error));
     });
 }
 

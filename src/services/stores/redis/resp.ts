@@ -48,3 +48,9 @@ export function showReply({ type, bytes, items }: RespValue): string {
   if (type === '=') return quote(bytes.subarray('txt:'.length), '"');
   return type === '$' ? quote(bytes, '"') : text;
 }
+
+/** @param words one character for each byte, as in `latin1` */
+export function encodeCommand(words: readonly (string | number)[]): Buffer {
+  const items = words.map((word) => `$${String(word).length}\r\n${word}\r\n`);
+  return Buffer.from(`*${words.length}\r\n${items.join('')}`, 'latin1');
+}

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { UnknownNameError } from '../../../support/unknown-name-error.ts';
+import { parseName } from '../../../support/unknown-name-error.ts';
 import { ServiceError } from '../../definition/tests/service-error.ts';
 import { findPackage } from '../../support/machine.ts';
 
@@ -26,8 +26,7 @@ export interface EmbeddedPackage {
 export function usesServer(option: string | undefined, variable: string, canRunServer: () => boolean): boolean {
   const name = option ?? (process.env[variable] || undefined);
   if (name === undefined) return canRunServer();
-  if (!ENGINES.some((engine) => engine === name)) throw new UnknownNameError(`engine in ${variable}`, name, ENGINES);
-  return name === 'server';
+  return parseName(`engine in ${variable}`, name, ENGINES) === 'server';
 }
 
 /**

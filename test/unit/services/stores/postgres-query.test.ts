@@ -27,7 +27,7 @@ test.each([
 ])('no row of %s is dropped silently', (_, reply, expected) => {
   const handlers: ConnectionHandler[] = [];
   const results: QueryResult[] = [];
-  const connect = (_port: number, handler: ConnectionHandler): TcpConnection => {
+  const connect = (handler: ConnectionHandler): TcpConnection => {
     handlers.push(handler);
     return { write: () => undefined, close: () => undefined } as unknown as TcpConnection;
   };
