@@ -1,8 +1,9 @@
 import { execFileSync } from 'node:child_process';
-import { closeSync, mkdirSync, openSync, readFileSync, readlinkSync, writeFileSync, writeSync } from 'node:fs';
+import { readFileSync, readlinkSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { attempt } from '../../support/attempt.ts';
 import { compileClockLibrary } from '../support/compile-c.ts';
+import { writeFiles } from '../support/folder-image.ts';
 
 /** Environment variable with the path of a node's offset file, which clock-offset.c reads. */
 const VARIABLE = 'CAPCHECK_CLOCK';
@@ -30,9 +31,7 @@ export class ClockOffsets {
   set(node: string, offsetMicros: number): void {
     const offset = Buffer.alloc(8);
     offset.writeBigInt64LE(BigInt(offsetMicros));
-    const file = openSync(this.#fileOf(node), 'r+');
-    writeSync(file, offset, 0, offset.length, 0);
-    closeSync(file);
+    writeFileSync(this.#fileOf(node), offset, { flag: 'r+' });
   }
 
   get #shim(): string {
@@ -96,8 +95,7 @@ export function writeGoOverlay(folder: string): string {
   const changed = source.replace(GO_NOW, (beginning) => `${beginning}\tsec, nsec = shiftClock(sec, nsec)\n`);
   if (changed === source) throw new Error(`cannot patch time.Now in ${original}: unexpected source`);
   const files = { 'time.go': changed, 'capcheck_clock.go': GO_SHIM };
-  mkdirSync(folder, { recursive: true });
-  for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
+  writeFiles(folder, files);
   const replace = Object.keys(files).map((name) => [join(root, 'src', 'time', name), resolve(folder, name)]);
   const overlay = resolve(folder, 'overlay.json');
   writeFileSync(overlay, JSON.stringify({ Replace: Object.fromEntries(replace) }));

@@ -5,6 +5,7 @@ import { isCustomKind } from '../../nemesis/faults/custom.ts';
 import { CLIENTS } from '../../nemesis/partition-shapes.ts';
 import { phasesOf } from '../../simulation/phases.ts';
 import { ModuleError } from '../../support/errors.ts';
+import { memoized } from '../../support/memoized.ts';
 import { MICROS_PER_MILLI, MICROS_PER_SECOND } from '../../support/units.ts';
 import { atomicSystem } from '../atomicity/atomic-system.ts';
 import { leadingRoleOf } from '../definition/nodes/role-life.ts';
@@ -86,15 +87,12 @@ function faultMillisOf(test: ServiceTest): number {
 
 function liveRunner(test: ServiceTest, run: typeof runLive): Runner {
   // Cached, since each check may spawn several processes.
-  const support = new Map<FaultKind, true | string>();
+  const supports = memoized((kind: FaultKind) => whyNotLive(kind, test) ?? true);
   return {
     name: 'live',
     replay: 'repeat',
     capabilities: { isLive: true, hidesCode: commandRolesOf(test).length > 0 },
-    supports(kind) {
-      if (!support.has(kind)) support.set(kind, whyNotLive(kind, test) ?? true);
-      return support.get(kind)!;
-    },
+    supports,
     run: (plan, context) => run(test, plan, context),
     tryOut() {
       const faultMillis = faultMillisOf(test);

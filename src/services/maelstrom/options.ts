@@ -1,6 +1,6 @@
 import { MAX_OPERATIONS } from '../../definition/plan.ts';
 import { ModuleError } from '../../support/errors.ts';
-import { UnknownNameError } from '../../support/unknown-name-error.ts';
+import { parseName, UnknownNameError } from '../../support/unknown-name-error.ts';
 import { allHosts, type Test } from '../definition/tests/test.ts';
 import type { MaelstromSettings } from '../definition/tests/test-definition.ts';
 import type { EngineName } from '../hosts/engine.ts';
@@ -64,8 +64,7 @@ class Reader {
 
   name<Name extends string>(option: string, known: readonly Name[]): Name | undefined {
     const name = this.text(option);
-    if (name === undefined || known.includes(name as Name)) return name as Name | undefined;
-    throw new UnknownNameError(this.#label(option), name, known);
+    return name === undefined ? undefined : parseName(this.#label(option), name, known);
   }
 
   list(option: string): readonly string[] | undefined {

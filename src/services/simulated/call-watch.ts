@@ -1,6 +1,7 @@
 import type { CallCount } from '../../checkers/core/claims/claim-result.ts';
 import { hashText } from '../../simulation/hash.ts';
 import type { CallMessage, Simulation } from '../../simulation/simulation.ts';
+import { memoized } from '../../support/memoized.ts';
 import { abbreviate } from '../definition/calls/abbreviate.ts';
 import type { CallReply, ServiceCall } from '../definition/calls/call.ts';
 import type { CallLayer } from '../definition/calls/call-layer.ts';
@@ -18,7 +19,10 @@ export class CallWatch {
   readonly #counts = new Map<string, CallCount & { count: number; failed: number }>();
   /** By the id of the transaction. */
   readonly #firstWrites = new Map<number, string>();
-  readonly #shortNames = new Map<string, string>();
+  /** Long statements often differ only at the end, so replace the end with a hash rather than dropping it. */
+  readonly #shorten = memoized(
+    (name: string) => `${abbreviate(name, MAX_NAME_LENGTH)} #${(hashText(name) >>> 0).toString(16)}`,
+  );
 
   /** Watches from now until the given time. */
   constructor(simulation: Simulation, layer: CallLayer, endMicros: number) {
@@ -63,19 +67,11 @@ export class CallWatch {
 
   /** Many transactions write to the same tables, so a commit's name also includes its transaction's first write. */
   #nameOf({ name, kind, transaction }: ServiceCall): string {
-    const short = this.#shorten(name);
+    const short = name.length > MAX_NAME_LENGTH ? this.#shorten(name) : name;
     if (transaction === undefined) return short;
     const first = this.#firstWrites.get(transaction);
     if (first === undefined && kind === 'write') this.#firstWrites.set(transaction, short);
     return kind === 'commit' && first !== undefined ? `${short}, after ${first}` : short;
-  }
-
-  /** Long statements often differ only at the end, so replace the end with a hash rather than dropping it. */
-  #shorten(name: string): string {
-    if (name.length <= MAX_NAME_LENGTH) return name;
-    if (!this.#shortNames.has(name))
-      this.#shortNames.set(name, `${abbreviate(name, MAX_NAME_LENGTH)} #${(hashText(name) >>> 0).toString(16)}`);
-    return this.#shortNames.get(name)!;
   }
 }
 

@@ -120,6 +120,12 @@ export class FileCalls {
 
   #pathCalls(): SystemCalls {
     const volume = this.#volume;
+    const remove = (kind: 'file' | 'directory') => (fd: number, name: number, length: number) => {
+      const path = this.#resolve(fd, name, length);
+      this.#requireReplaceable(path, kind);
+      volume.remove(this.#placeOf(path));
+      return 0;
+    };
     return {
       path_open: (
         ...[fd, , name, length, how, rights, , flags, result]: [
@@ -151,18 +157,8 @@ export class FileCalls {
         volume.create(this.#placeOf(path), { kind: 'directory', mode: 0o755 });
         return 0;
       },
-      path_unlink_file: (fd: number, name: number, length: number) => {
-        const path = this.#resolve(fd, name, length);
-        this.#requireReplaceable(path, 'file');
-        volume.remove(this.#placeOf(path));
-        return 0;
-      },
-      path_remove_directory: (fd: number, name: number, length: number) => {
-        const path = this.#resolve(fd, name, length);
-        this.#requireReplaceable(path, 'directory');
-        volume.remove(this.#placeOf(path));
-        return 0;
-      },
+      path_unlink_file: remove('file'),
+      path_remove_directory: remove('directory'),
       path_rename: (fd: number, name: number, length: number, toFd: number, toName: number, toLength: number) => {
         const from = this.#resolve(fd, name, length);
         const to = this.#resolve(toFd, toName, toLength);

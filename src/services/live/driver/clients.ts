@@ -48,13 +48,9 @@ export class Clients {
   readonly #clients: readonly Client[];
   readonly #callers: readonly Caller[];
   readonly #generator: OperationGenerator;
-  readonly #inputs: Inputs | undefined;
-  readonly #probes: RecoveryProbes;
-  readonly #setup: unknown;
+  readonly #shared: Shared;
   readonly #random: Random;
   readonly #paceMillis: number;
-  readonly #test: ServiceTest;
-  readonly #changes: Changes = { begun: 0, ended: 0 };
   #nextId = 0;
   #isStopped = false;
   #lull: Promise<unknown> = Promise.resolve();
@@ -69,25 +65,23 @@ export class Clients {
     this.#random = new Random(`${test.name}/${seed}/live`);
     this.#generator = test.workload.generator(this.#random.stream('operations'));
     this.#paceMillis = test.live.paceMillis ?? DEFAULT_PACE_MILLIS;
-    this.#test = test;
     this.warmUp = new WarmUp(test.timeoutMillis);
-    this.#inputs = test.workload.inputs?.();
-    this.#setup = setup;
-    this.#probes = new RecoveryProbes({
+    const inputs = test.workload.inputs?.();
+    const probes = new RecoveryProbes({
       ...probeOptionsOf(test),
       plan: { seed, topology },
-      inputs: this.#inputs,
+      inputs,
       onResult: (client, result) => journal.observe(client, PROBE, result),
     });
-    const run = {
-      probes: this.#probes,
-      inputs: this.#inputs,
+    this.#shared = {
+      probes,
+      inputs,
       test,
       settings,
       journal,
       setup,
       network,
-      changes: this.#changes,
+      changes: { begun: 0, ended: 0 },
       warmUp: this.warmUp,
       count: topology.clients.length,
       pending: new Set<ReadonlySet<string>>(),
@@ -98,7 +92,7 @@ export class Clients {
       nowMicros: () => performance.now() * MICROS_PER_MILLI,
       observe: (f, value) => journal.observe(name, f, value),
     }));
-    this.#clients = topology.clients.map(({ name }, i) => new Client(run, i, this.#random.stream(name)));
+    this.#clients = topology.clients.map(({ name }, i) => new Client(this.#shared, i, this.#random.stream(name)));
   }
 
   /** Performs operations until `stop`. */
@@ -108,7 +102,7 @@ export class Clients {
         while (!this.#isStopped) {
           let attempt: Attempt | undefined;
           for await (const call of this.#callsOf([this.#generator.next(this.#nextId, i)], i, false))
-            attempt = await client.perform(call, this.#test.timeoutMillis);
+            attempt = await client.perform(call, this.#shared.test.timeoutMillis);
           const millis =
             attempt?.hasFailed === true ? AFTER_ERROR_MILLIS : this.#random.below(2 * this.#paceMillis + 1);
           await (millis > 0 ? sleep(millis) : yieldTurn());
@@ -125,17 +119,17 @@ export class Clients {
 
   /** Begins or ends a fault. That takes time, during which the history doesn't show the state of the cluster. */
   async change<T>(apply: () => T): Promise<Awaited<T>> {
-    this.#changes.begun++;
+    this.#shared.changes.begun++;
     const result = await apply();
-    this.#changes.ended++;
+    this.#shared.changes.ended++;
     return result;
   }
 
   /** @throws ServiceError if the test has `cap`, and we can't tell which servers its clients use */
   requireVisibleTraffic(): void {
-    if (this.#test.cap !== undefined && this.#clients.every((client) => client.peers().length === 0))
+    if (this.#shared.test.cap !== undefined && this.#clients.every((client) => client.peers().length === 0))
       throw new ServiceError(
-        `${this.#test.file}: with "cap", clients must use Node's TCP sockets, so that capcheck sees which servers they reach.`,
+        `${this.#shared.test.file}: with "cap", clients must use Node's TCP sockets, so that capcheck sees which servers they reach.`,
       );
   }
 
@@ -145,7 +139,7 @@ export class Clients {
 
   /** Performs the final operations. */
   async finish(): Promise<void> {
-    const finalOf = (i: number) => this.#generator.final(i, finalShareOf(this.#test, i, this.#clients.length));
+    const finalOf = (i: number) => this.#generator.final(i, finalShareOf(this.#shared.test, i, this.#clients.length));
     await Promise.all(this.#clients.map((client, i) => client.finish(this.#callsOf(finalOf(i), i, true))));
   }
 
@@ -156,7 +150,7 @@ export class Clients {
 
   /** Runs the recovery probes, which retry the remaining kinds of operation. */
   async probe(): Promise<void> {
-    const attempts = this.#probes.attempts(this.#setup);
+    const attempts = this.#shared.probes.attempts(this.#shared.setup);
     for (let next = attempts.next(); next.done !== true;) {
       await pauseAfter(next.value.repetition);
       next = attempts.next(await this.#clients[next.value.client]!.probe(next.value));
@@ -167,7 +161,7 @@ export class Clients {
   async *#callsOf(drawn: readonly DrawnOperation[], client: number, isFinal: boolean): AsyncIterable<PlannedCall> {
     for (const [f, value] of drawn) {
       const call = { id: this.#nextId++, f, value };
-      for (const step of this.#inputs?.steps(call, isFinal, this.#callers[client]!) ?? [call]) {
+      for (const step of this.#shared.inputs?.steps(call, isFinal, this.#callers[client]!) ?? [call]) {
         if ('pauseMicros' in step) await sleep(step.pauseMicros / MICROS_PER_MILLI);
         else yield { ...call, ...step };
       }
@@ -183,7 +177,7 @@ interface Changes {
 
 interface Shared {
   readonly network: Pick<LiveNetwork, 'hostAt'>;
-  readonly changes: Readonly<Changes>;
+  readonly changes: Changes;
   readonly probes: RecoveryProbes;
   readonly inputs: Inputs | undefined;
   readonly test: ServiceTest;

@@ -1,7 +1,8 @@
 import { closeSync, fsyncSync, ftruncateSync, openSync, writeSync } from 'node:fs';
-import { readdir, readFile, stat } from 'node:fs/promises';
+import { lstat, readFile } from 'node:fs/promises';
 import { join, relative } from 'node:path';
 import type { RandomInt, DamageKind } from '../../../simulation/disk-files.ts';
+import { filesBelow } from '../../../support/files-below.ts';
 import { damageFile, type DataFile } from '../../hosts/files/damage.ts';
 
 /** The damaged file's path within its disk, and what was done to it. Undefined if no file contained data. */
@@ -21,8 +22,13 @@ export async function damageFolder(
   { kind, randomInt, logFiles }: DamageRequest,
 ): Promise<FileDamage> {
   const files: DataFile[] = [];
-  for (const path of [...(await filesIn(join(disk, 'data'))), ...(await filesIn(join(disk, 'changes')))].sort()) {
-    if ((await stat(path)).mtimeMs <= sinceMillis || logFiles.some((name) => path === join(disk, 'data', name)))
+  const paths = ['data', 'changes'].flatMap((folder) =>
+    filesBelow(join(disk, folder)).map((name) => join(disk, folder, name)),
+  );
+  for (const path of paths.sort()) {
+    // Symbolic links are not followed, since they may lead to files that we must not damage.
+    const status = await lstat(path);
+    if (!status.isFile() || status.mtimeMs <= sinceMillis || logFiles.some((name) => path === join(disk, 'data', name)))
       continue;
     const bytes = await readFile(path);
     files.push({
@@ -34,16 +40,6 @@ export async function damageFolder(
     });
   }
   return damageFile(kind, files, randomInt);
-}
-
-/** Does not follow symbolic links, since they may lead to files that we must not damage. */
-async function filesIn(folder: string): Promise<readonly string[]> {
-  const found = (await readdir(folder, { withFileTypes: true })).map(async (entry) => {
-    const path = join(folder, entry.name);
-    if (entry.isDirectory()) return filesIn(path);
-    return entry.isFile() ? [path] : [];
-  });
-  return (await Promise.all(found)).flat();
 }
 
 function edit(path: string, change: (descriptor: number) => void): void {

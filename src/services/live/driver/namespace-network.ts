@@ -5,7 +5,7 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { CLIENTS } from '../../../nemesis/partition-shapes.ts';
 import { OWN_PORTS, type ProcessCommand } from '../../definition/nodes/live-role.ts';
-import { aliasesOf, allHosts, hostsOf, type Test } from '../../definition/tests/test.ts';
+import { aliasesOf, allHosts, roleOf, type Test } from '../../definition/tests/test.ts';
 import { isBusy, runProgram } from '../../support/processes.ts';
 import { tlsFront } from '../aliases.ts';
 import type { RunningHost } from './host.ts';
@@ -91,8 +91,7 @@ export class NamespaceNetwork implements LiveNetwork {
   }
 
   adapt(host: string, commands: readonly ProcessCommand[]): readonly ProcessCommand[] {
-    const role = Object.keys(this.#test.nodes).find((one) => hostsOf(this.#test, one).includes(host))!;
-    const { aliases, live } = this.#test.nodes[role]!;
+    const { aliases, live } = this.#test.nodes[roleOf(this.#test, host)]!;
     const argv = aliases === undefined ? live?.front?.argv : tlsFront();
     return argv === undefined ? commands : [...commands, { argv, env: {}, cwd: 'data' }];
   }

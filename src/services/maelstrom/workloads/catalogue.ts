@@ -4,7 +4,7 @@ import { ATOMIC_TRANSACTIONS } from '../../../checkers/log/atomic-transactions.t
 import { sameValue } from '../../../history/canonical.ts';
 import type { History } from '../../../history/history.ts';
 import { stringifyJson } from '../../../history/json/exact-json.ts';
-import { UnknownNameError } from '../../../support/unknown-name-error.ts';
+import { parseName, UnknownNameError } from '../../../support/unknown-name-error.ts';
 import { CATALOGUE, workloadNamed } from '../../../workloads/catalogue/catalogue.ts';
 import { MAELSTROM_WORKLOADS } from '../../../workloads/catalogue/maelstrom-names.ts';
 import type { NodeConnection, Perform } from '../protocol/client.ts';
@@ -158,10 +158,7 @@ export function maelstromWorkload(name: string, options: MaelstromOptions = {}):
  * Applies the defaults for the key options. Three uniformly chosen keys collide as often as Maelstrom's ten
  * exponentially distributed keys.
  */
-function keyOptions({ keyCount = 3, maxWritesPerKey = 16 }: MaelstromOptions): {
-  readonly keyCount: number;
-  readonly maxWritesPerKey: number;
-} {
+function keyOptions({ keyCount = 3, maxWritesPerKey = 16 }: MaelstromOptions) {
   return { keyCount, maxWritesPerKey };
 }
 
@@ -284,8 +281,7 @@ const LAYOUTS: Readonly<Record<string, Layout>> = {
  * @throws UnknownNameError
  */
 function neighborsIn(topology: string): (nodes: readonly string[]) => Record<string, readonly string[]> {
-  if (!Object.hasOwn(LAYOUTS, topology)) throw new UnknownNameError('topology', topology, Object.keys(LAYOUTS));
-  const layout = LAYOUTS[topology]!;
+  const layout = LAYOUTS[parseName('topology', topology, Object.keys(LAYOUTS))]!;
   return (nodes) =>
     Object.fromEntries(nodes.map((node, i) => [node, layout(i, nodes.length).flatMap((other) => nodes[other] ?? [])]));
 }

@@ -13,8 +13,8 @@ type LookupOptions = dns.LookupOptions | number | null | undefined;
 type Found = dns.LookupAddress | dns.LookupAddress[];
 type LookupCallback = (error: unknown, ...result: unknown[]) => void;
 
-function notFound(hostname: string, syscall: string): never {
-  throw Object.assign(new Error(`${syscall} ENOTFOUND ${hostname}`), { code: 'ENOTFOUND', syscall, hostname });
+function fail(code: 'ENOTFOUND' | 'ENODATA', hostname: string, syscall: string): never {
+  throw Object.assign(new Error(`${syscall} ${code} ${hostname}`), { code, syscall, hostname });
 }
 
 function findAddress({ machine }: ProcessContext, name: string, options: LookupOptions): Found {
@@ -23,13 +23,13 @@ function findAddress({ machine }: ProcessContext, name: string, options: LookupO
     all,
     hints = 0,
   }: dns.LookupOptions = typeof options === 'number' ? { family: options } : (options ?? {});
-  let address = isIP(name) ? name : (machine.tcp.lookup(name) ?? notFound(name, 'getaddrinfo'));
+  let address = isIP(name) ? name : (machine.tcp.lookup(name) ?? fail('ENOTFOUND', name, 'getaddrinfo'));
   if (address !== name && (family === 6 || family === 'IPv6')) {
     if (address === LOOPBACK_ADDRESS) address = '::1';
     else if (hints & dns.V4MAPPED) address = `::ffff:${address}`;
     else {
       machine.noteLimit('ipv6');
-      notFound(name, 'getaddrinfo');
+      fail('ENOTFOUND', name, 'getaddrinfo');
     }
   }
   const found = { address, family: isIP(address) };
@@ -57,7 +57,7 @@ export const LOOKUP_PATCH: Patch = patchMethod(dns, 'lookup', (process, _real, a
 /** Creates a simulated process's `dns` module, which resolves only the test's hosts. */
 export function createDns(process: ProcessContext, real: typeof dns): object {
   const addressOf = (name: string, syscall: string): string =>
-    process.machine.tcp.lookup(name) ?? notFound(name, syscall);
+    process.machine.tcp.lookup(name) ?? fail('ENOTFOUND', name, syscall);
   const find = (name: string, options: LookupOptions): Found => findAddress(process, name, options);
   const lookup = (...args: unknown[]): void => {
     const callback = args.pop() as LookupCallback;
@@ -71,11 +71,7 @@ export function createDns(process: ProcessContext, real: typeof dns): object {
   };
   const resolve6 = (name: string): never => {
     addressOf(name, 'queryAaaa');
-    throw Object.assign(new Error(`queryAaaa ENODATA ${name}`), {
-      code: 'ENODATA',
-      syscall: 'queryAaaa',
-      hostname: name,
-    });
+    return fail('ENODATA', name, 'queryAaaa');
   };
   const queries = Object.keys(real).filter((name) => /^(resolve|reverse|lookupService)/.test(name));
   /** Builds the query functions, and a `Resolver` class with the same functions as methods. */
