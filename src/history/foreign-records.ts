@@ -9,6 +9,7 @@ import { HistoryError, locate, show } from './history-error.ts';
 import { mayBeNote } from './notes.ts';
 import { PAYMENT_FIELDS } from './payment-names.ts';
 import { type ForeignNames, PaymentRenamer, renameFields, UnusedNames } from './rename-fields.ts';
+import type { Fields } from './text/values.ts';
 
 /** Porcupine can't represent pending calls, so its users give them a huge return time instead. */
 const NEVER = 2n ** 62n;
@@ -56,11 +57,9 @@ export interface Conversion {
   readonly definiteErrors?: readonly string[];
 }
 
-type Fields = Readonly<Record<string, unknown>>;
-
 /** An invocation or a completion whose place in the history follows from its time. */
 interface TimedEvent {
-  readonly record: Readonly<Record<string, unknown>>;
+  readonly record: Fields;
   readonly line: number;
   readonly at: Instant;
   /** Set if the value is a result, which a logger may have wrapped as `{ value: 3 }`. */
@@ -166,7 +165,7 @@ export class ForeignRecords {
     }
   }
 
-  #rename(record: Readonly<Record<string, unknown>>): Readonly<Record<string, unknown>> {
+  #rename(record: Fields): Fields {
     const { words } = this.#names;
     const known = fieldNamesOf(record, this.#names);
     if (words === undefined && known === undefined) return 'value' in record ? record : this.#payments.rename(record);
@@ -201,7 +200,7 @@ export class ForeignRecords {
     return errorNames(error).some((name) => this.#definiteErrors.includes(name)) ? 'fail' : 'info';
   }
 
-  #splitCall(record: Readonly<Record<string, unknown>>, line: number): void {
+  #splitCall(record: Fields, line: number): void {
     const { call, return: end, result, type, value = null, ...rest }: Record<string, unknown> = record;
     const outcome = type === undefined ? this.#outcomeOf(rest['error']) : type;
     const from = this.#times.parse(call, 'call');
@@ -223,7 +222,7 @@ export class ForeignRecords {
     );
   }
 
-  #timed(record: Readonly<Record<string, unknown>>): Readonly<Record<string, unknown>> {
+  #timed(record: Fields): Fields {
     const { time } = record;
     if (isNothing(time) || time === -1) return record;
     const at = this.#times.parse(time, 'time');
@@ -234,7 +233,7 @@ export class ForeignRecords {
   }
 
   /** Passes a record on. Adds the invocation if the file has none. */
-  #pass(record: Readonly<Record<string, unknown>>, line: number): void {
+  #pass(record: Fields, line: number): void {
     // A large integer is a client name, as in `Intake`.
     const isNamed = typeof record['process'] === 'string' || typeof record['process'] === 'bigint';
     const isClient = !isNamed || record['type'] !== 'info';

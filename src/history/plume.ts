@@ -1,3 +1,4 @@
+import { getOrInsert } from '../support/get-or-insert.ts';
 import { utf8Of } from './bytes.ts';
 import type { RecordSink } from './format.ts';
 import { HistoryError } from './history-error.ts';
@@ -51,11 +52,8 @@ export async function readPlume(chunks: AsyncIterable<Uint8Array>, sink: RecordS
 
   function transactionOf(session: Integer, number: Integer): LoggedTransaction {
     if (number === -1) return log.add(Number(session), line, false);
-    let known = sessions.get(session);
-    if (known === undefined) sessions.set(session, (known = new Map()));
-    let transaction = known.get(number);
-    if (transaction === undefined) known.set(number, (transaction = log.add(Number(session), line, true)));
-    return transaction;
+    const known = getOrInsert(sessions, session, () => new Map());
+    return getOrInsert(known, number, () => log.add(Number(session), line, true));
   }
 }
 

@@ -2,8 +2,7 @@ import { isPlainObject, setOwn } from './canonical.ts';
 import { HistoryError } from './history-error.ts';
 import { stringifyJson } from './json/exact-json.ts';
 import { LIST_OF, PAYMENT_FIELDS, REPLY_FIELDS, STATUSES } from './payment-names.ts';
-
-type Fields = Readonly<Record<string, unknown>>;
+import type { Fields } from './text/values.ts';
 
 /** Maps the names used in a file to Jepsen's names. */
 export interface ForeignNames {

@@ -81,7 +81,7 @@ export { convergedValues, type ConvergedValuesOptions } from '../../checkers/con
 export { checkConvergence, convergence, type ConvergenceOptions } from '../../checkers/convergence/convergence.ts';
 export { compareCopies, type Copy, finalObservations, sourceOf, unordered } from '../../checkers/convergence/copies.ts';
 export { compareEffects, type EffectCounts } from '../../checkers/exactly-once/compare-effects.ts';
-export { type Attempt, type Effects, endOf } from '../../checkers/exactly-once/effects.ts';
+export type { Attempt, Effects } from '../../checkers/exactly-once/effects.ts';
 export { exactlyOnce } from '../../checkers/exactly-once/exactly-once.ts';
 export { type IdempotencyOptions, idempotentReplies } from '../../checkers/exactly-once/idempotent-replies.ts';
 export type { ExactlyOnceOptions } from '../../checkers/exactly-once/options.ts';
@@ -136,6 +136,7 @@ export { noPhantomValues } from '../../checkers/phantoms/no-phantom-values.ts';
 export {
   acknowledgedAt,
   countPreceding,
+  endOf,
   isAcknowledgedBefore,
   mayPrecede,
 } from '../../checkers/core/operations/precedence.ts';

@@ -2,11 +2,11 @@
 // servers clients heard from.
 import { declarationsOf } from '../../history/declarations.ts';
 import type { History } from '../../history/history.ts';
-import { HistoryError, show } from '../../history/history-error.ts';
 import { CONTACTS, type Contacts } from '../../history/observations.ts';
 import { Cluster } from '../core/cluster/cluster.ts';
 import { readCore } from '../core/cluster/core.ts';
 import { peersOf } from '../core/cluster/quorums.ts';
+import { invalidValue } from '../core/operations/values.ts';
 
 /** Why a run can't show that clients are served by more than one server; undefined if it can, or records no contacts. */
 export function whyNoFailover(history: History): string | undefined {
@@ -47,8 +47,5 @@ function readContacts(history: History): Contacts | undefined {
   if (recorded === undefined) return undefined;
   const { beforeFinal, inFinal } = Object(recorded.value) as Partial<Contacts>;
   if (Array.isArray(beforeFinal) && Array.isArray(inFinal)) return { beforeFinal, inFinal };
-  throw new HistoryError(`invalid contacts ${show(recorded.value)}; expected { beforeFinal: […], inFinal: […] }`, {
-    operation: recorded.index,
-    field: 'value',
-  });
+  throw invalidValue(recorded, '{ beforeFinal: […], inFinal: […] }');
 }

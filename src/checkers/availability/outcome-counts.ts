@@ -7,6 +7,7 @@ import { groupBy } from '../../support/group-by.ts';
 import type { Cluster } from '../core/cluster/cluster.ts';
 import { type FaultState, isHealthy } from '../core/cluster/fault-states.ts';
 import { finalPhaseStart } from '../core/cluster/phases.ts';
+import { addCounts } from '../core/counts.ts';
 import { isAnswered, isServedWell, requestsOf } from './answers.ts';
 
 /** The requests of one kind that were in one situation and had the same outcome. A request can be in several. */
@@ -159,19 +160,11 @@ export function addOutcomes(counts: readonly OutcomeCount[]): readonly OutcomeCo
       const merged = { ...a, count: a.count + b.count };
       if (b.runs !== undefined) return { ...merged, runs: (a.runs ?? 0) + b.runs };
       if (b.before === undefined) return merged;
-      const [before, after] = [addPairs(a.before, b.before), addPairs(a.after, b.after)];
+      const before = addCounts([a.before ?? NO_PAIRS, b.before]);
+      const after = addCounts([a.after ?? NO_PAIRS, b.after ?? NO_PAIRS]);
       return { ...merged, before, after, recurs: a.recurs === true || b.recurs === true };
     }),
   );
-}
-
-function addPairs(a: PairCounts = NO_PAIRS, b: PairCounts = NO_PAIRS): PairCounts {
-  return {
-    inFaults: a.inFaults + b.inFaults,
-    inControls: a.inControls + b.inControls,
-    runsUp: a.runsUp + b.runsUp,
-    runsDown: a.runsDown + b.runsDown,
-  };
 }
 
 /** Why the runs don't show that a minority side serves these operations before the fault ends; undefined if they do. */

@@ -7,7 +7,7 @@ import type { Operation } from '../../history/operation.generated.ts';
 import { groupBy } from '../../support/group-by.ts';
 import type { Cluster } from '../core/cluster/cluster.ts';
 import { disruptionsBetween, type FaultSpan } from '../core/cluster/fault-spans.ts';
-import { type FaultState, isCutting, isImpairing, isStopping } from '../core/cluster/fault-states.ts';
+import { type FaultState, hasLink, isCutting, isImpairing, isStopping } from '../core/cluster/fault-states.ts';
 import { type QuorumSystem, suffices } from '../core/cluster/quorums.ts';
 import { fieldsOf } from '../core/operations/values.ts';
 
@@ -145,8 +145,4 @@ export function isConnected(
 /** Whether two servers, given by number, are running and can exchange messages directly. */
 export function areLinked(state: FaultState, a: number, b: number): boolean {
   return state.live[a] === 1 && state.live[b] === 1 && hasLink(state, a, b, state.links);
-}
-
-function hasLink({ live }: FaultState, a: number, b: number, links: Uint8Array): boolean {
-  return links[a * live.length + b] === 1 && links[b * live.length + a] === 1;
 }

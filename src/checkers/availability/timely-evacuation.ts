@@ -6,6 +6,7 @@ import { checkOptions, is } from '../../support/options.ts';
 import { groupBy } from '../../support/group-by.ts';
 import { Cluster } from '../core/cluster/cluster.ts';
 import { affects, disruptionsDuring, type FaultSpan, faultsWith } from '../core/cluster/fault-spans.ts';
+import { hasLink } from '../core/cluster/fault-states.ts';
 import type { Guarantee } from '../core/guarantee.ts';
 import { type Anomaly, type Verdict, verdictOf } from '../core/verdict.ts';
 import { isAnswered } from './answers.ts';
@@ -47,7 +48,7 @@ function check(history: History, withinMicros: number): Verdict {
   const cluster = Cluster.of(history);
   const exercised = { requests: 0, fromFailedRegions: 0 };
   if (cluster === undefined) return verdictOf([], exercised, 'the history records no topology');
-  const { servers, homes } = cluster.topology;
+  const { servers } = cluster.topology;
   const voters = [...servers.keys()].filter((server) => servers[server]!.votes);
   const regions = [...groupBy(voters, (server) => servers[server]!.region).values()];
   const misconfigurations = faultsWith(history, 'misconfigured');
@@ -60,19 +61,14 @@ function check(history: History, withinMicros: number): Verdict {
     const isInTime = end.time - request.invoke.time <= withinMicros * 1000;
     if (classOf(history, request).requires !== 'any-server' || (request.completion === undefined && isInTime)) continue;
     const met = disruptionsDuring(history, request);
-    const local = servers.findIndex(({ name }) => name === homes[cluster.clientOf(request)]);
+    const local = cluster.homeOf(cluster.clientOf(request));
     const states = cluster.statesDuring(request);
     const hasFailed = (server: number): boolean =>
       states[0]?.live[server] === 0 || brokenAt[server]! < request.invoke.index;
     const isHealthy = (server: number): boolean =>
       !met.some((fault) => disturbs(fault, servers[server]!.name)) &&
       brokenAt[server]! > end.index &&
-      states.every(
-        ({ live, links }) =>
-          live[server] === 1 &&
-          links[local * servers.length + server] === 1 &&
-          links[server * servers.length + local] === 1,
-      );
+      states.every((state) => state.live[server] === 1 && hasLink(state, local, server, state.links));
     if (!hasFailed(local) || !regions.some((region) => region.every(isHealthy))) continue;
     exercised.requests++;
     if (regions.some((region) => region.includes(local) && region.every(hasFailed))) exercised.fromFailedRegions++;

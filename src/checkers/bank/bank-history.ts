@@ -3,6 +3,7 @@ import { HistoryError, show } from '../../history/history-error.ts';
 import type { Operation } from '../../history/operation.generated.ts';
 import { isFields, isPair } from '../../history/text/values.ts';
 import { add, type Integer, isInteger } from '../core/operations/integer.ts';
+import { acknowledgedAt } from '../core/operations/precedence.ts';
 import type { ResultPart, Shape } from '../core/operations/signatures.ts';
 import { invalidValue } from '../core/operations/values.ts';
 
@@ -18,7 +19,7 @@ const BALANCES: Shape = {
 };
 
 /**
- * A transfer between two accounts. `invokedAt` and `completedAt` are positions in the history; `Infinity` if it has no
+ * A transfer between two accounts. `invokedAt` and `completedAt` are indices in the history; `Infinity` if it has no
  * known end.
  */
 export interface RecordedTransfer {
@@ -55,30 +56,23 @@ export interface BankHistory {
  * @param accounts all accounts of the bank, if they are known
  * @throws HistoryError for values of another shape, or a transfer that uses an account outside `accounts`
  */
-export function readBank({ operations, pairs }: History, accounts?: ReadonlySet<string>): BankHistory {
+export function readBank({ invocations }: History, accounts?: ReadonlySet<string>): BankHistory {
   const transfers: RecordedTransfer[] = [];
   const reads: BalanceRead[] = [];
   const nullRows = new Map<Operation, Row>();
-  operations.forEach((invoke, invokedAt) => {
-    if (invoke.type !== 'invoke' || typeof invoke.process !== 'number') return;
-    const at = pairs[invokedAt]!;
-    const completion = operations[at];
-    const outcome = completion === undefined || completion.type === 'invoke' ? 'info' : completion.type;
+  for (const call of invocations) {
+    const { invoke, completion, outcome } = call;
+    const span = { invokedAt: invoke.index, completedAt: acknowledgedAt(call) };
     if (invoke.f === 'transfer' && outcome !== 'fail')
-      transfers.push({
-        ...transferOf(invoke, accounts),
-        outcome,
-        invokedAt,
-        completedAt: outcome === 'ok' ? at : Infinity,
-      });
-    if (!READS.includes(invoke.f) || completion?.type !== 'ok') return;
+      transfers.push({ ...transferOf(invoke, accounts), outcome, ...span });
+    if (!READS.includes(invoke.f) || completion?.type !== 'ok') continue;
     const rows = rowsOf(completion.value ?? []);
     if (rows === undefined) throw invalidValue(completion, `${BALANCES.expected}, such as cents`);
     const balances = new Map(rows.filter(isComplete));
     const nullRow = rows.find((row) => !isComplete(row));
     if (nullRow !== undefined) nullRows.set(completion, nullRow);
-    else reads.push({ completion, invokedAt, completedAt: at, balances, total: totalOf(balances) });
-  });
+    else reads.push({ completion, ...span, balances, total: totalOf(balances) });
+  }
   return { transfers, reads: reads.sort((a, b) => a.completedAt - b.completedAt), nullRows };
 }
 

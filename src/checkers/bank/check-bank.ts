@@ -301,7 +301,7 @@ export function replayTransfers(
   let undecided = 0;
   let open: RecordedTransfer[] = [];
   let next = 0;
-  /** For the transfers that a read has seen, the position by which they had committed. */
+  /** For the transfers that a read has seen, the index by which they had committed. */
   const seenAt = new Map<RecordedTransfer, number>();
   const endOf = (transfer: RecordedTransfer): number => seenAt.get(transfer) ?? transfer.completedAt;
   const accountsOfSeen = new Set<string>();

@@ -6,6 +6,7 @@ import { groupBy } from '../../support/group-by.ts';
 import { checkOptions, is } from '../../support/options.ts';
 import type { Guarantee } from '../core/guarantee.ts';
 import { withStandardNames } from '../core/operations/names.ts';
+import { endOf, isAcknowledgedBefore } from '../core/operations/precedence.ts';
 import { microsOf, pairOf, resultOf } from '../core/operations/values.ts';
 import { type Anomaly, type Verdict, verdictOf } from '../core/verdict.ts';
 
@@ -83,7 +84,7 @@ function findLostAppends(history: History): CommitSearch {
   let commits = 0;
   for (const append of appends) {
     const read = last.get(append.key);
-    if (append.transaction.outcome !== 'ok' || read === undefined || !isAfter(read, append)) continue;
+    if (read === undefined || !isAcknowledgedBefore(append.transaction, read.transaction)) continue;
     commits++;
     if (!read.elements.has(append.element)) lost.push(describeLostAppend(append, read));
   }
@@ -107,7 +108,8 @@ function findHalves(
       const name = `${read.key} ${element}`;
       const known = firstSeen.get(name);
       const isOwn = writers.get(name) === read.transaction;
-      if (!isOwn && (known === undefined || completionOf(read) < completionOf(known))) firstSeen.set(name, read);
+      if (!isOwn && (known === undefined || endOf(read.transaction) < endOf(known.transaction)))
+        firstSeen.set(name, read);
     }
   const readsOf = groupBy(lists, ({ transaction }) => transaction);
   const anomalies: Anomaly[] = [];
@@ -129,7 +131,7 @@ function findHalf(
     if (miss === undefined || miss.elements.has(missed.element)) continue;
     for (const seen of parts) {
       const first = firstSeen.get(`${seen.key} ${seen.element}`);
-      const isEarlier = first !== undefined && miss.transaction.invoke.index > completionOf(first);
+      const isEarlier = first !== undefined && miss.transaction.invoke.index > endOf(first.transaction);
       const sight = isEarlier ? first : readsOf.get(miss.transaction)?.find((read) => shows(read, seen));
       if (sight !== undefined) return describeHalf(seen, sight, missed, miss);
     }
@@ -140,14 +142,6 @@ function findHalf(
 /** Whether a transaction other than the appending one read the append. */
 function shows({ key, elements, transaction }: ListRead, append: Append): boolean {
   return key === append.key && transaction !== append.transaction && elements.has(append.element);
-}
-
-function completionOf({ transaction }: ListRead): number {
-  return transaction.completion?.index ?? Infinity;
-}
-
-function isAfter({ transaction: read }: ListRead, { transaction }: Append): boolean {
-  return transaction.completion !== undefined && read.invoke.index > transaction.completion.index;
 }
 
 function describeLostAppend(append: Append, { transaction: read }: ListRead): Anomaly {
@@ -229,7 +223,7 @@ function findLostWrites(history: History): CommitSearch {
   let commits = 0;
   for (const [key, read] of last) {
     const known = writes.get(key) ?? [];
-    const settled = known.filter(({ operation }) => wasOverBefore(operation, read));
+    const settled = known.filter(({ operation }) => isAcknowledgedBefore(operation, read));
     if (settled.length === 0) continue;
     commits++;
     const [, value] = textsOf(resultOf(read));
@@ -242,7 +236,7 @@ function findLostWrites(history: History): CommitSearch {
     const lost = settled.find(
       ({ operation }) =>
         source === undefined ||
-        wasOverBefore(source.operation, operation) ||
+        isAcknowledgedBefore(source.operation, operation) ||
         (operation !== source.operation && seenAt < operation.invoke.index),
     );
     if (lost !== undefined) anomalies.push(describeLostWrite(lost, read, source));
@@ -263,11 +257,6 @@ function readWrites(history: History): readonly Write[] {
 function textsOf(operation: Operation): readonly [key: string, value: string] {
   const [key, held] = pairOf(operation);
   return [canonicalText(key), canonicalText(held)];
-}
-
-/** Whether an operation was acknowledged before another began. */
-function wasOverBefore({ outcome, completion }: Invocation, { invoke }: Invocation): boolean {
-  return outcome === 'ok' && completion !== undefined && completion.index < invoke.index;
 }
 
 function describeLostWrite({ operation }: Write, read: Invocation, source: Write | undefined): Anomaly {

@@ -3,6 +3,7 @@ import type { History } from '../../history/history.ts';
 import { cite, sentence } from '../../history/text/sentence.ts';
 import { isPair } from '../../history/text/values.ts';
 import { partitionPoint } from '../../support/binary-search.ts';
+import { getOrInsert } from '../../support/get-or-insert.ts';
 import { groupBy } from '../../support/group-by.ts';
 import { checkOptions, is } from '../../support/options.ts';
 import { readCore } from '../core/cluster/core.ts';
@@ -20,7 +21,7 @@ import {
   withTransactions,
 } from '../core/operations/accesses.ts';
 import { initialValueOf, toInitialValues } from '../core/operations/initial-values.ts';
-import { acknowledgedAt } from '../core/operations/precedence.ts';
+import { acknowledgedAt, startOf } from '../core/operations/precedence.ts';
 import { isEmpty } from '../core/operations/signatures.ts';
 import { resultOf, withOtherType } from '../core/operations/values.ts';
 import { type Verdict, withAssumptions, withHints } from '../core/verdict.ts';
@@ -207,7 +208,7 @@ function check(history: History, options: ConvergedValuesOptions): Verdict {
     const judged = new Set<string>();
     for (const copy of own) {
       const { source, value = null } = copy;
-      const start = Math.min(phase, (isInvocation(source) ? source.invoke : source).index);
+      const start = Math.min(phase, startOf(source));
       const end = (isInvocation(source) ? resultOf(source) : source).index;
       // Most copies repeat the same value after the same updates.
       const question = canonicalText([eventsBefore(start), eventsBefore(end), value]);
@@ -342,17 +343,14 @@ function registerValues(
 function writtenValuesByKey(writesOf: ReadonlyMap<unknown, readonly Access[]>, options: ConvergedValuesOptions) {
   const { conflicts } = options;
   const known = new Map<unknown, WrittenValues>();
-  return (key: unknown): WrittenValues => {
-    const found = known.get(identityOf(key));
-    if (found !== undefined) return found;
+  const find = (key: unknown): WrittenValues => {
     const { textOf, isInitial } = registerValues(key, options);
     const needsNoWrite = (value: unknown): boolean =>
       REGISTER_RULES.includes(conflicts) && (isInitial(value) || (conflicts === 'cache' && value === null));
     const writes = (writesOf.get(identityOf(key)) ?? []).filter((write) => !isRemoval(write, options));
-    const written = writtenValues(writes, textOf, needsNoWrite);
-    known.set(identityOf(key), written);
-    return written;
+    return writtenValues(writes, textOf, needsNoWrite);
   };
+  return (key: unknown): WrittenValues => getOrInsert(known, identityOf(key), () => find(key));
 }
 
 function assumptionsOf({ conflicts, timestamps }: ConvergedValuesOptions, writes: readonly Access[]) {

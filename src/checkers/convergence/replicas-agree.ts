@@ -7,13 +7,12 @@ import type { Operation } from '../../history/operation.generated.ts';
 import { clipped, countOf, listText } from '../../history/text/plain-text.ts';
 import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
 import { valueText } from '../../history/text/values.ts';
-import { groupBy } from '../../support/group-by.ts';
 import { Findings } from '../core/findings.ts';
 import type { Guarantee } from '../core/guarantee.ts';
 import type { Entry } from '../core/operations/accesses.ts';
 import { isMarkedFinal } from '../core/operations/final-reads.ts';
 import { type Verdict, verdictOf } from '../core/verdict.ts';
-import { compareCopies, type Copy, describeDifference, finalObservations, sourceOf } from './copies.ts';
+import { bagOf, compareCopies, type Copy, describeDifference, finalObservations, sourceOf } from './copies.ts';
 
 const MAX_LISTED = 5;
 const MAX_ELEMENT_LENGTH = 60;
@@ -189,13 +188,8 @@ function describeCopies(first: Copy, other: Copy): Sentence {
 
 /** The elements of a list that remain when each element of another list cancels one. */
 function without(list: readonly unknown[], other: readonly unknown[]): readonly unknown[] {
-  const unmatched = groupBy(other, (element) => canonicalText(element));
-  const counts = new Map([...unmatched].map(([text, { length }]) => [text, length]));
-  return list.filter((element) => {
-    const count = counts.get(canonicalText(element)) ?? 0;
-    counts.set(canonicalText(element), count - 1);
-    return count <= 0;
-  });
+  const take = bagOf(other);
+  return list.filter((element) => !take(element));
 }
 
 function listElements(elements: readonly unknown[]): string {

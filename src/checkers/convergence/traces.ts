@@ -1,4 +1,4 @@
-import { canonicalText, identityOf, isPlainObject } from '../../history/canonical.ts';
+import { identityOf, isPlainObject } from '../../history/canonical.ts';
 import type { History } from '../../history/history.ts';
 import { cite, sentence, type Sentence } from '../../history/text/sentence.ts';
 import { groupBy } from '../../support/group-by.ts';
@@ -8,7 +8,7 @@ import { acknowledgedAt, mayPrecede } from '../core/operations/precedence.ts';
 import { isEmpty } from '../core/operations/signatures.ts';
 import type { Verdict } from '../core/verdict.ts';
 import { findFinalReads } from './convergence.ts';
-import { citeWhole, survivesInCore } from './copies.ts';
+import { bagOf, citeWhole, survivesInCore } from './copies.ts';
 
 interface TraceOptions {
   readonly operations: KeyOperations;
@@ -101,10 +101,4 @@ function leavesOf(value: unknown): readonly unknown[] {
 function namesIn(value: unknown): readonly string[] {
   if (Array.isArray(value)) return value.flatMap(namesIn);
   return isPlainObject(value) ? [...Object.keys(value), ...namesIn(Object.values(value))] : [];
-}
-
-/** Returns a function that takes an item out of a multiset, and says whether it was there. */
-function bagOf(items: readonly unknown[]): (item: unknown) => boolean {
-  const copiesOf = groupBy(items, (item) => canonicalText(item));
-  return (item) => copiesOf.get(canonicalText(item))?.pop() !== undefined;
 }

@@ -2,7 +2,9 @@ import { identityOf } from '../../history/canonical.ts';
 import { History, type Invocation } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.generated.ts';
 import { cite, type Sentence, sentence, sentenceOf } from '../../history/text/sentence.ts';
+import { getOrInsert } from '../../support/get-or-insert.ts';
 import { groupBy } from '../../support/group-by.ts';
+import { addCounts } from './counts.ts';
 import type { Guarantee } from './guarantee.ts';
 import { ifViolated, type IncrementalCheck } from './online/incremental-check.ts';
 import { hasFinalMarks } from './operations/final-reads.ts';
@@ -48,8 +50,7 @@ class KeyedCheck implements IncrementalCheck {
 
   invoke(call: Invocation): () => void {
     const { key } = call.invoke;
-    const keyed = this.#checks.get(identityOf(key)) ?? { key, check: this.#start() };
-    this.#checks.set(identityOf(key), keyed);
+    const keyed = getOrInsert(this.#checks, identityOf(key), () => ({ key, check: this.#start() }));
     this.#isMarked ||= hasFinalMarks([call]);
     const complete = keyed.check.invoke(call);
     return () => {
@@ -99,9 +100,7 @@ function checkEachKey(history: History, check: Guarantee['check']): Verdict {
 
 function merge(results: readonly KeyResult[]): Verdict {
   if (results.length === 1 && results[0]!.key === undefined) return results[0]!.verdict;
-  const exercised: Record<string, number> = { keys: results.length };
-  for (const { verdict } of results)
-    for (const [name, count] of Object.entries(verdict.exercised)) exercised[name] = (exercised[name] ?? 0) + count;
+  const exercised = addCounts<string>([{ keys: results.length }, ...results.map(({ verdict }) => verdict.exercised)]);
   const kind = overallVerdict(results.map(({ verdict }) => verdict.verdict));
   if (kind === 'unknown' || kind === 'vacuous') return { verdict: kind, exercised, reason: reasonFor(kind, results) };
   const assumed = assumptionsOf(results);
@@ -176,10 +175,7 @@ function groupByKey({ operations, pairs, invocations }: History): readonly KeyOp
     if (typeof entry.process === 'string') return;
     const operation = isMarked && entry.type === 'invoke' ? { 'final?': false, ...entry } : entry;
     const { key } = operation.type === 'invoke' ? operation : operations[pairs[position]!]!;
-    const identity = identityOf(key);
-    const known = groups.get(identity);
-    if (known === undefined) groups.set(identity, { key, operations: [operation] });
-    else known.operations.push(operation);
+    getOrInsert(groups, identityOf(key), () => ({ key, operations: [] })).operations.push(operation);
   });
   return [...groups.values()];
 }

@@ -11,7 +11,7 @@ import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
 import { NANOS_PER_MICRO } from '../../support/units.ts';
 import type { Guarantee } from './guarantee.ts';
 import { checkedOnline, ifViolated, type IncrementalCheck } from './online/incremental-check.ts';
-import type { Anomaly, Verdict } from './verdict.ts';
+import { type Anomaly, type Verdict, verdictOf } from './verdict.ts';
 
 /**
  * The invariants that nodes assert with `host.always`. Every claim includes this guarantee implicitly. It appears in
@@ -24,7 +24,7 @@ export const INVARIANTS: Guarantee = {
   promise: 'Every invariant that a node asserts holds.',
   evidence: 'white-box',
   anomalies: {},
-  ...checkedOnline('nothing', startInvariantCheck),
+  ...checkedBy(isBrokenInvariant, verdictOnInvariants),
 };
 
 /** The anomaly kind to show beside a message. An invariant's own kind would only repeat the message. */
@@ -36,19 +36,22 @@ export function isBrokenInvariant({ f, process }: Operation): boolean {
   return f === BROKEN_INVARIANT && typeof process === 'string';
 }
 
-function startInvariantCheck(): IncrementalCheck {
-  const broken: Operation[] = [];
-  return {
-    invoke: () => undefined,
-    observe(entry) {
-      if (isBrokenInvariant(entry)) broken.push(entry);
-    },
-    violation: () => (broken.length === 0 ? undefined : ifViolated(verdictOn(broken))),
-    end: () => verdictOn(broken),
-  };
+/** A check that depends only on some observations, each of which is a violation. */
+function checkedBy(isRelevant: (entry: Operation) => boolean, verdictOn: (entries: readonly Operation[]) => Verdict) {
+  return checkedOnline('nothing', (): IncrementalCheck => {
+    const entries: Operation[] = [];
+    return {
+      invoke: () => undefined,
+      observe(entry) {
+        if (isRelevant(entry)) entries.push(entry);
+      },
+      violation: () => (entries.length === 0 ? undefined : ifViolated(verdictOn(entries))),
+      end: () => verdictOn(entries),
+    };
+  });
 }
 
-function verdictOn(broken: readonly Operation[]): Verdict {
+function verdictOnInvariants(broken: readonly Operation[]): Verdict {
   const [first, ...others] = broken.map(anomalyOf);
   if (first === undefined) return { verdict: 'vacuous', exercised: {}, reason: 'no node reported a broken invariant' };
   return { verdict: 'violated', exercised: { brokenInvariants: 1 + others.length }, anomalies: [first, ...others] };
@@ -87,22 +90,12 @@ export const NO_LIVELOCK: Guarantee = {
   anomalies: {
     livelock: 'Nodes kept repeating the same work without a pause. If the work is finite, raise maxSteps.',
   },
-  ...checkedOnline('nothing', startLivelockCheck),
+  ...checkedBy(isLivelock, verdictOnLivelocks),
 };
 
-function startLivelockCheck(): IncrementalCheck {
-  let verdict: Verdict = { verdict: 'vacuous', exercised: {}, reason: 'the history records no livelock' };
-  return {
-    invoke: () => undefined,
-    observe(entry) {
-      if (isLivelock(entry)) verdict = violationAt(entry);
-    },
-    violation: () => ifViolated(verdict),
-    end: () => verdict,
-  };
-}
-
-function violationAt(entry: Operation): Verdict {
+function verdictOnLivelocks(livelocks: readonly Operation[]): Verdict {
+  const entry = livelocks.at(-1);
+  if (entry === undefined) return verdictOf([], {}, 'the history records no livelock');
   const { steps, micros, hasProgress, repeated } = entry.value as Livelock;
   const node = cite.node(entry.process);
   const span = micros === 0 ? sentence`no time passed` : sentence`${cite.duration(micros)} passed`;

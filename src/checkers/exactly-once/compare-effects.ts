@@ -3,18 +3,17 @@ import { isErrorAmong } from '../../history/error-names.ts';
 import type { Sentence } from '../../history/text/sentence.ts';
 import { groupBy } from '../../support/group-by.ts';
 import type { Findings } from '../core/findings.ts';
+import { endOf, startOf } from '../core/operations/precedence.ts';
 import { EffectSentences, type Seen } from './effect-sentences.ts';
 import {
   type Attempt,
   belongsIn,
   type EffectAnomaly,
   type Effects,
-  endOf,
   groupRequests,
   isSameContent,
   type LogicalRequest,
   type Sighting,
-  startOf,
 } from './effects.ts';
 
 /** How thoroughly {@link compareEffects} tested the rules. */

@@ -1,16 +1,9 @@
 import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
 import { isInvocation, withEvidence } from '../core/findings.ts';
+import { endOf, startOf } from '../core/operations/precedence.ts';
 import { resultOf } from '../core/operations/values.ts';
 import type { Anomaly } from '../core/verdict.ts';
-import {
-  type Attempt,
-  belongsIn,
-  type EffectWords,
-  endOf,
-  type LogicalRequest,
-  type Sighting,
-  startOf,
-} from './effects.ts';
+import { type Attempt, belongsIn, type EffectWords, type LogicalRequest, type Sighting } from './effects.ts';
 
 /** A request's effect, and the read or delivery in which it was seen. */
 export interface Seen {

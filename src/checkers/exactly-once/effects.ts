@@ -2,7 +2,6 @@ import { identityOf, isPlainObject, sameValue, type ValueTable } from '../../his
 import type { Invocation } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.generated.ts';
 import type { Sentence } from '../../history/text/sentence.ts';
-import { isInvocation } from '../core/findings.ts';
 
 /** One attempt of a client to cause an effect, such as a charge or a message. Attempts with one id are retries. */
 export interface Attempt {
@@ -87,16 +86,6 @@ export interface Effects {
    * has not failed may still turn out to be the cause of an effect. Default: false.
    */
   readonly isPrefix?: boolean;
-}
-
-/** The index at which an operation began. An observation takes no time. */
-export function startOf(by: Invocation | Operation): number {
-  return isInvocation(by) ? by.invoke.index : by.index;
-}
-
-/** The index at which an operation completed; Infinity if it never did. */
-export function endOf(by: Invocation | Operation): number {
-  return isInvocation(by) ? (by.completion?.index ?? Infinity) : by.index;
 }
 
 /** A logical request, made up of all the attempts that share an id. */

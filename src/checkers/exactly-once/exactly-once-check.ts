@@ -1,16 +1,17 @@
 import { canonicalText, identityOf } from '../../history/canonical.ts';
 import type { Invocation } from '../../history/history.ts';
-import { HistoryError, show } from '../../history/history-error.ts';
+import { show } from '../../history/history-error.ts';
 import type { Operation } from '../../history/operation.generated.ts';
 import { countOf, listText } from '../../history/text/plain-text.ts';
 import { isFields } from '../../history/text/values.ts';
 import { Findings, isInvocation } from '../core/findings.ts';
 import { ifViolated, type IncrementalCheck } from '../core/online/incremental-check.ts';
 import { hasFinalMarks, HINT_ON_FINAL, isMarkedFinal } from '../core/operations/final-reads.ts';
-import { resultOf } from '../core/operations/values.ts';
+import { startOf } from '../core/operations/precedence.ts';
+import { resultOf, valueError } from '../core/operations/values.ts';
 import { type Verdict, type Violated, withAssumptions } from '../core/verdict.ts';
 import { compareEffects, type EffectCounts } from './compare-effects.ts';
-import { type Attempt, type Effects, type Sighting, startOf } from './effects.ts';
+import type { Attempt, Effects, Sighting } from './effects.ts';
 import { access, type EffectSource, type ExactlyOnceOptions, type SightingSource } from './options.ts';
 import { hasRepeat, NO_REPEAT, REPEATED_REQUEST } from './repeats.ts';
 
@@ -340,8 +341,5 @@ function sightingOf(
 function itemsOf(source: EffectSource, entry: Operation, option: string): readonly unknown[] {
   const items = access(source.items, entry.value, entry, `${option}.items`) ?? [];
   if (Array.isArray(items)) return items;
-  throw new HistoryError(`${show(items)} in "${entry.f}" is not an array; select the array with ${option}.items`, {
-    operation: entry.index,
-    field: 'value',
-  });
+  throw valueError(entry, `${show(items)} in "${entry.f}" is not an array; select the array with ${option}.items`);
 }

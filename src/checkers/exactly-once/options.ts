@@ -1,7 +1,8 @@
-import { HistoryError, show } from '../../history/history-error.ts';
+import { show } from '../../history/history-error.ts';
 import type { Operation } from '../../history/operation.generated.ts';
 import { isFields } from '../../history/text/values.ts';
 import { is, type OptionRule, type Schema } from '../../support/options.ts';
+import { valueError } from '../core/operations/values.ts';
 import type { Effects } from './effects.ts';
 
 /** Selects operations of a history, and locates the requests or effects in their values. */
@@ -123,8 +124,5 @@ export function access(accessor: Accessor | undefined, value: unknown, entry: Op
     typeof accessor === 'string' ? (isFields(value) ? value[accessor] : undefined) : accessor(value as never, entry);
   if (selected !== undefined) return selected;
   const problem = field === undefined ? 'returned undefined for' : `is "${field}", which is not a field of`;
-  throw new HistoryError(`${option} ${problem} ${show(value)} in "${entry.f}"`, {
-    operation: entry.index,
-    field: 'value',
-  });
+  throw valueError(entry, `${option} ${problem} ${show(value)} in "${entry.f}"`);
 }

@@ -1,6 +1,7 @@
 // A service that ignores its idempotency keys looks correct until some request reaches it twice.
 import { identityOf } from '../../history/canonical.ts';
-import { type Attempt, endOf, startOf } from './effects.ts';
+import { endOf, startOf } from '../core/operations/precedence.ts';
+import type { Attempt } from './effects.ts';
 
 /** The `f` of an observation which says that a request was sent or received again. Its value is the request. */
 export const REPEATED_REQUEST = 'repeated-request';

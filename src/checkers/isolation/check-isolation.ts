@@ -2,6 +2,7 @@ import { canonicalText, identityOf } from '../../history/canonical.ts';
 import type { History } from '../../history/history.ts';
 import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
 import { checkOptions, is, type Schema } from '../../support/options.ts';
+import { quoted } from '../../support/shell-words.ts';
 import { type InitialValues, nameOfKey } from '../core/operations/initial-values.ts';
 import { withOtherType } from '../core/operations/values.ts';
 import type { Exercised, Verdict } from '../core/verdict.ts';
@@ -361,9 +362,4 @@ function collectFacts(transactions: Transactions): readonly KeyFacts[] | undefin
     key.isEarly ||= transactions.invokedAt(t) < key.acknowledgedAt;
   }
   return facts;
-}
-
-/** Quotes JSON as a single POSIX shell word. */
-function quoted(json: string): string {
-  return /^[\w.-]+$/.test(json) ? json : `'${json.replaceAll("'", String.raw`'\''`)}'`;
 }

@@ -38,38 +38,27 @@ export function checkListReads(
   lost: LostAppends,
   findings: Findings,
 ): UsableReads {
-  const { opCount, count } = transactions;
-  const marks = new Uint8Array(opCount);
-  const present = new Uint8Array(count);
-  for (let t = 0; t < count; t++) if (transactions.outcomeOf(t) === 'ok') present[t] = 1;
-  const reads = new ListReads(transactions, versions, lost, findings, marks, present);
-  for (let t = 0; t < count; t++) if (transactions.outcomeOf(t) === 'ok') reads.checkTransaction(t);
+  const reads = new ListReads(transactions, versions, lost, findings);
+  for (let t = 0; t < transactions.count; t++) if (transactions.outcomeOf(t) === 'ok') reads.checkTransaction(t);
   reads.checkLongest();
-  return { marks, present };
+  return { marks: reads.marks, present: reads.present };
 }
 
 class ListReads {
+  readonly marks: Uint8Array;
+  readonly present: Uint8Array;
   readonly #transactions: Transactions;
   readonly #versions: ListVersions;
   readonly #lost: LostAppends;
   readonly #findings: Findings;
-  readonly #marks: Uint8Array;
-  readonly #present: Uint8Array;
 
-  constructor(
-    transactions: Transactions,
-    versions: ListVersions,
-    lost: LostAppends,
-    findings: Findings,
-    marks: Uint8Array,
-    present: Uint8Array,
-  ) {
+  constructor(transactions: Transactions, versions: ListVersions, lost: LostAppends, findings: Findings) {
     this.#transactions = transactions;
     this.#versions = versions;
     this.#lost = lost;
     this.#findings = findings;
-    this.#marks = marks;
-    this.#present = present;
+    this.marks = new Uint8Array(transactions.opCount);
+    this.present = new Uint8Array(transactions.count).map((_, t) => (transactions.outcomeOf(t) === 'ok' ? 1 : 0));
   }
 
   checkTransaction(t: number): void {
@@ -84,8 +73,8 @@ class ListReads {
         this.#checkFuture(t, op);
         this.#checkIntermediate(t, op, this.#lastAppendOf(op, isInOrder));
       }
-      if (ownAppends === 0) this.#marks[op] = isInOrder ? IN_ORDER : DISORDERED;
-      else if (isInOrder) this.#marks[op] = AFTER_OWN_APPEND;
+      if (ownAppends === 0) this.marks[op] = isInOrder ? IN_ORDER : DISORDERED;
+      else if (isInOrder) this.marks[op] = AFTER_OWN_APPEND;
     }
   }
 
@@ -109,7 +98,7 @@ class ListReads {
       return;
     }
     const writer = transactions.transactionOf(append);
-    if (transactions.outcomeOf(writer) === 'info') this.#present[writer] = 1;
+    if (transactions.outcomeOf(writer) === 'info') this.present[writer] = 1;
     if (transactions.outcomeOf(writer) === 'fail')
       this.#findings.add('G1a', () => describeAborted(transactions, read, append, i));
   }

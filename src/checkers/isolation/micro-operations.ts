@@ -115,19 +115,17 @@ export function validateMicroOperation(micro: MicroOperation, workload: Transact
   if (workload === 'key-value') return;
   const writes = workload === 'list-append' ? 'append' : 'w';
   if (f === 'r' && micro.length <= 3) return;
-  const place = { operation, field: 'value' };
   if (f !== 'r' && f !== writes)
-    throw new HistoryError(`unknown micro-operation ${textOf(micro)}; ${workload} supports "r" and "${writes}"`, place);
-  if (micro.length > 3) throw new HistoryError(`invalid step ${show(micro)}; expected ["${f}", key, value]`, place);
+    throw invalid(`unknown micro-operation ${textOf(micro)}; ${workload} supports "r" and "${writes}"`, operation);
+  if (micro.length > 3) throw invalid(`invalid step ${show(micro)}; expected ["${f}", key, value]`, operation);
   if (micro[2] !== undefined && micro[2] !== null) return;
   if (workload === 'list-append')
-    throw new HistoryError(`null is appended to key ${show(micro[1])}; list elements must not be null`, place);
-  throw new HistoryError(`null is written to key ${show(micro[1])}; use "delete" to remove a key`, place);
+    throw invalid(`null is appended to key ${show(micro[1])}; list elements must not be null`, operation);
+  throw invalid(`null is written to key ${show(micro[1])}; use "delete" to remove a key`, operation);
 }
 
 export function notAList(value: unknown, operation: number): HistoryError {
-  const problem = `a list-append read must return a list or null, not ${show(value)}`;
-  return new HistoryError(problem, { operation, field: 'value' });
+  return invalid(`a list-append read must return a list or null, not ${show(value)}`, operation);
 }
 
 /**
@@ -142,11 +140,10 @@ export function assertSameMicroOperations(
   operation: number,
 ): void {
   if (requested === undefined || requested.length === 0) return;
-  const place = { operation, field: 'value' };
   if (requested.length !== done.length)
-    throw new HistoryError(
+    throw invalid(
       `the completion has ${done.length} micro-operations, but its invocation has ${requested.length}`,
-      place,
+      operation,
     );
   for (let i = 0; i < done.length; i++) {
     const asked = requested[i]!;
@@ -154,7 +151,7 @@ export function assertSameMicroOperations(
     if (asked.length > 3)
       throw invalid(`invalid step ${show(asked)} in the invocation; expected [f, key, value]`, operation);
     if (isSameWork(asked, step)) continue;
-    throw new HistoryError(`the completion has ${textOf(step)} where its invocation has ${textOf(asked)}`, place);
+    throw invalid(`the completion has ${textOf(step)} where its invocation has ${textOf(asked)}`, operation);
   }
 }
 
@@ -169,7 +166,7 @@ function isSameWork(requested: MicroOperation, done: MicroOperation): boolean {
   );
 }
 
-function isSame(a: unknown, b: unknown): boolean {
+export function isSame(a: unknown, b: unknown): boolean {
   return a === b || identityOf(a) === identityOf(b);
 }
 

@@ -1,9 +1,8 @@
 import type { History, Invocation } from '../../history/history.ts';
-import { HistoryError, show } from '../../history/history-error.ts';
 import { stringifyJson } from '../../history/json/exact-json.ts';
 import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
 import type { Guarantee } from '../core/guarantee.ts';
-import { fieldsOf } from '../core/operations/values.ts';
+import { fieldsOf, invalidValue } from '../core/operations/values.ts';
 import { type Anomaly, type Verdict, verdictOf } from '../core/verdict.ts';
 
 export const LEASE_DISJOINTNESS: Guarantee = {
@@ -183,7 +182,7 @@ function readLeaseClaims(history: History): readonly LeaseClaim[] {
       typeof until !== 'number' ||
       typeof (now ?? 0) !== 'number'
     )
-      throw new HistoryError(`invalid lease ${show(claim.value)}; expected ${SHAPE}`, { operation: claim.index });
+      throw invalidValue(claim, SHAPE);
     const under = ` under ballot ${stringifyJson(ballot)}`;
     const holder = claim.process + under;
     const lease = group + under;

@@ -3,6 +3,7 @@ import { sameValue } from '../../history/canonical.ts';
 import type { Columns } from '../../history/columns.ts';
 import { HistoryError, show } from '../../history/history-error.ts';
 import { OK } from '../../history/operation.ts';
+import { isPair } from '../../history/text/values.ts';
 import { isInteger } from '../core/operations/integer.ts';
 import { adviceOnName } from '../core/operations/names.ts';
 import { counterpartOf, fIdAt, fNameAt, isClientInvocation, keyIdAt, processAt, recordedValueAt } from './events.ts';
@@ -81,10 +82,6 @@ function versionedWrite(columns: Columns): number | undefined {
   };
   const argument = recordedValueAt(columns, counterpartOf(columns, position));
   return gainsVersion(argument, recordedValueAt(columns, position)) ? position : undefined;
-}
-
-function isPair(value: unknown): value is readonly [unknown, unknown] {
-  return Array.isArray(value) && value.length === 2;
 }
 
 export const INDEPENDENT_HINT =

@@ -1,4 +1,5 @@
 import { canonicalText } from '../../history/canonical.ts';
+import { groupBy } from '../../support/group-by.ts';
 import { type CallTable, pointOf, PointOrder, type ValueNumbers } from './call-table.ts';
 import { callOfRow, type Partition } from './partition.ts';
 import type { Spec } from './spec.ts';
@@ -29,12 +30,7 @@ export function componentsOf(partition: Partition, spec: Spec, values: ValueNumb
       else groups.join(first, row);
     }
   }
-  const rowsOf = new Map<number, number[]>();
-  for (let row = 0; row < calls.length; row++) {
-    const rows = rowsOf.get(groups.of(row));
-    if (rows === undefined) rowsOf.set(groups.of(row), [row]);
-    else rows.push(row);
-  }
+  const rowsOf = groupBy(calls.call.keys(), (row) => groups.of(row));
   if (rowsOf.size === 1) return [{ partition }];
   return [...rowsOf.values()].map((list) => {
     const rows = Int32Array.from(list);

@@ -1,3 +1,4 @@
+import { addCounts } from '../core/counts.ts';
 import type { Core } from './certificate.ts';
 import type { Columns } from '../../history/columns.ts';
 import { FAIL } from '../../history/operation.ts';
@@ -91,14 +92,11 @@ export function joinFindings(
   parts: readonly HistoryPart[],
   found: readonly LinearizabilityResult[],
 ): LinearizabilityResult {
-  const exercised: Record<string, number> = {};
   const fallbacks = new Map<string, number>();
-  for (const findings of found) {
-    for (const [name, count] of Object.entries(findings.exercised)) exercised[name] = (exercised[name] ?? 0) + count;
+  for (const findings of found)
     for (const [reason, count] of findings.fallbacks) fallbacks.set(reason, (fallbacks.get(reason) ?? 0) + count);
-  }
   return {
-    exercised,
+    exercised: addCounts(found.map(({ exercised }) => exercised)),
     fallbacks,
     canBreak: found.some(({ canBreak }) => canBreak),
     hasEffect: found.some(({ hasEffect }) => hasEffect),

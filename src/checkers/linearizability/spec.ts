@@ -1,4 +1,5 @@
 import { sameValue } from '../../history/canonical.ts';
+import { isPair } from '../../history/text/values.ts';
 import { isInteger } from '../core/operations/integer.ts';
 import type { Shape, Signatures } from '../core/operations/signatures.ts';
 import type { FastChecker } from './fast/fast-checker.ts';
@@ -174,7 +175,7 @@ export interface SeparateValues {
 
 /** A pair: a list with exactly two elements. */
 export function asPair(expected: string): Shape {
-  return { expected, fits: (value) => Array.isArray(value) && value.length === 2 };
+  return { expected, fits: isPair };
 }
 
 /** Any value except `null`. */

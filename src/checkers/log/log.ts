@@ -1,5 +1,6 @@
 import type { History, Invocation } from '../../history/history.ts';
 import type { Process } from '../../history/operation.generated.ts';
+import { getOrInsert } from '../../support/get-or-insert.ts';
 import { finalInvocations, finalPhaseStart } from '../core/cluster/phases.ts';
 import type { Guarantee } from '../core/guarantee.ts';
 import { isMarkedFinal } from '../core/operations/final-reads.ts';
@@ -59,9 +60,8 @@ export class Log {
    * @throws HistoryError if a value is not a list of steps, or of partitions
    */
   static of(history: History, dialect: LogDialect): Log {
-    const logs = history.view(logsOf);
-    if (!logs.has(dialect)) logs.set(dialect, new Log(withStandardNames(history, dialect.names ?? {}), dialect));
-    return logs.get(dialect)!;
+    const read = (): Log => new Log(withStandardNames(history, dialect.names ?? {}), dialect);
+    return getOrInsert(history.view(logsOf), dialect, read);
   }
 
   private constructor(history: History, dialect: LogDialect) {
@@ -96,8 +96,7 @@ export class Log {
   }
 
   #partition(name: string): PartitionHistory {
-    if (!this.partitions.has(name)) this.partitions.set(name, new PartitionHistory());
-    return this.partitions.get(name)!;
+    return getOrInsert(this.partitions, name, () => new PartitionHistory());
   }
 
   /**

@@ -1,5 +1,6 @@
 import type { Invocation } from '../../history/history.ts';
 import { identityOf } from '../../history/canonical.ts';
+import { endOf } from '../core/operations/precedence.ts';
 import type { PolledRun, SentStep } from './steps.ts';
 
 /** The offset of a record, and the first operation that reported it. */
@@ -97,8 +98,4 @@ export class PartitionHistory {
     else others.push({ record, operation });
     record.offsets.push({ offset, operation });
   }
-}
-
-function endOf({ completion }: Invocation): number {
-  return completion?.index ?? Infinity;
 }

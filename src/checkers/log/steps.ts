@@ -1,10 +1,10 @@
 import { sameValue } from '../../history/canonical.ts';
 import type { Invocation } from '../../history/history.ts';
-import { HistoryError, show } from '../../history/history-error.ts';
+import { show } from '../../history/history-error.ts';
 import type { Operation } from '../../history/operation.generated.ts';
 import { isFields, isPair } from '../../history/text/values.ts';
 import type { ResultPart, Shape } from '../core/operations/signatures.ts';
-import { invalidValue } from '../core/operations/values.ts';
+import { invalidValue, valueError } from '../core/operations/values.ts';
 
 const REQUESTS = 'steps ["send", partition, value] or ["poll"], where no value is a list';
 const OFFSETS = 'where an offset is an integer below 2^53';
@@ -55,9 +55,9 @@ export function stepsOf({ invoke, completion, outcome }: Invocation): LogSteps {
   // Only the standard operations must echo their steps. Other kinds of transaction may decide what to send based on
   // what they polled.
   if (['send', 'poll', 'txn'].includes(invoke.f) && !isResultOf(requested, steps))
-    throw new HistoryError(
+    throw valueError(
+      completion!,
       `the result ${show(completion!.value)} of "${invoke.f}" does not match the steps of its invocation, ${show(invoke.value)}`,
-      { operation: completion!.index, field: 'value' },
     );
   return { sends: steps.filter(isSend), polls: steps.flatMap((step) => (isSend(step) ? [] : step)) };
 }

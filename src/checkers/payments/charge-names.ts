@@ -1,12 +1,13 @@
 // A refund may name its charge by key in one place and by id in another. The checks see only the key.
 import { identityOf, narrow } from '../../history/canonical.ts';
 import type { Invocation } from '../../history/history.ts';
-import { HistoryError, show } from '../../history/history-error.ts';
+import { show } from '../../history/history-error.ts';
 import type { Operation } from '../../history/operation.generated.ts';
 import { LIST_OF } from '../../history/payment-names.ts';
 import { type Fields, isFields } from '../../history/text/values.ts';
+import { getOrInsert } from '../../support/get-or-insert.ts';
 import { type IncrementalCheck, overriding } from '../core/online/incremental-check.ts';
-import { resultOf } from '../core/operations/values.ts';
+import { resultOf, valueError } from '../core/operations/values.ts';
 import { askedIn } from './ledger.ts';
 import type { MutableCall } from './normalizing.ts';
 import { isName, paymentsIn, paymentStatus } from './payment-values.ts';
@@ -112,18 +113,18 @@ class ChargeNames {
     return { ...entry, value: Array.isArray(entry.value) ? entry.value.map(rename) : rename(entry.value) };
   }
 
-  #keyIn({ charge: name, idempotencyKey }: Fields, call: Invocation, { index, type }: Operation): unknown {
-    const refusal = (problem: string): HistoryError => new HistoryError(problem, { operation: index, field: 'value' });
+  #keyIn({ charge: name, idempotencyKey }: Fields, call: Invocation, entry: Operation): unknown {
     const { keys, keyOfId, keysWithId, requested } = this.#accountOf(call);
     const key = keyOfId.get(nameOf(name));
     if (keys.has(nameOf(name))) {
       if (key === undefined || nameOf(key) === nameOf(name)) return name;
-      throw refusal(`${show(name)} is the key of one charge and the id of another; give the keys a prefix`);
+      throw valueError(entry, `${show(name)} is the key of one charge and the id of another; give the keys a prefix`);
     }
-    if (key !== undefined || type === 'invoke') return key ?? name;
+    if (key !== undefined || entry.type === 'invoke') return key ?? name;
     const asked = askedIn(call)['charge'] ?? requested.get(nameOf(idempotencyKey));
     if (!keys.has(nameOf(asked)) || keysWithId.has(nameOf(asked))) return name;
-    throw refusal(
+    throw valueError(
+      entry,
       `${show(name)} may be the id of the charge ${show(asked)}, or of another one. Record the "id" of each charge in its reply or its row`,
     );
   }
@@ -148,12 +149,13 @@ class ChargeNames {
   }
 
   #accountOf(call: Invocation): Account {
-    const name = nameOf(askedIn(call)['account']);
-    let account = this.#accounts.get(name);
-    if (account !== undefined) return account;
-    account = { keys: new Set(), keyOfId: new Map(), keysWithId: new Set(), requested: new Map() };
-    this.#accounts.set(name, account);
-    return account;
+    const create = (): Account => ({
+      keys: new Set(),
+      keyOfId: new Map(),
+      keysWithId: new Set(),
+      requested: new Map(),
+    });
+    return getOrInsert(this.#accounts, nameOf(askedIn(call)['account']), create);
   }
 }
 

@@ -7,8 +7,8 @@ import { type Fields, isFields } from '../../history/text/values.ts';
 import { groupBy } from '../../support/group-by.ts';
 import type { Findings } from '../core/findings.ts';
 import { hasFinalMarks, isMarkedFinal } from '../core/operations/final-reads.ts';
+import { endOf, startOf } from '../core/operations/precedence.ts';
 import { resultOf } from '../core/operations/values.ts';
-import { endOf, startOf } from '../exactly-once/effects.ts';
 import { isAsAsked, ORDER_FIELDS, type Status, paymentStatus } from './payment-values.ts';
 
 /** Selects what identifies a payment. */

@@ -7,7 +7,7 @@ import { LIST_OF } from '../../history/payment-names.ts';
 import { type Fields, isFields } from '../../history/text/values.ts';
 import { UsageError } from '../../support/errors.ts';
 import { type IncrementalCheck, type OpenCall, overriding } from '../core/online/incremental-check.ts';
-import { endOf, startOf } from '../exactly-once/effects.ts';
+import { endOf, startOf } from '../core/operations/precedence.ts';
 import { REPEATED_REQUEST } from '../exactly-once/repeats.ts';
 import { DECLINED, hasField, ORDER_FIELDS, outcomeOfReply, paymentsIn, paymentStatus } from './payment-values.ts';
 

@@ -1,7 +1,7 @@
 import { identityOf, setOwn } from '../../history/canonical.ts';
 import { effectF } from '../../history/effects.ts';
 import type { Invocation } from '../../history/history.ts';
-import { HistoryError, show } from '../../history/history-error.ts';
+import { show } from '../../history/history-error.ts';
 import type { Operation } from '../../history/operation.generated.ts';
 import { LIST_OF } from '../../history/payment-names.ts';
 import { listText } from '../../history/text/plain-text.ts';
@@ -12,6 +12,7 @@ import { Findings } from '../core/findings.ts';
 import type { Guarantee } from '../core/guarantee.ts';
 import { checkedOnline, ifViolated, type IncrementalCheck, overriding } from '../core/online/incremental-check.ts';
 import { type CallRules, validated } from '../core/operations/validated.ts';
+import { valueError } from '../core/operations/values.ts';
 import { type Verdict, verdictOf, type Violated, withAssumptions, withHints } from '../core/verdict.ts';
 import { exactlyOnce } from '../exactly-once/exactly-once.ts';
 import { type ExactlyOnceCheck, NEWS_PER_COMPARISON } from '../exactly-once/exactly-once-check.ts';
@@ -112,9 +113,8 @@ export function paymentGuarantees(design: PaymentDesign, hasProvider: boolean): 
   });
 }
 
-function missingKey(payment: unknown, { f, index }: Operation): HistoryError {
-  const problem = `invalid value ${show(payment)}: ${f} takes an "idempotencyKey". ${ADVICE_ON_NAMES}`;
-  return new HistoryError(problem, { operation: index, field: 'value' });
+function missingKey(payment: unknown, entry: Operation): Error {
+  return valueError(entry, `invalid value ${show(payment)}: ${entry.f} takes an "idempotencyKey". ${ADVICE_ON_NAMES}`);
 }
 
 function ofCharges(guarantee: Guarantee): Guarantee {

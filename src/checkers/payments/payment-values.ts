@@ -1,10 +1,11 @@
 // The values of payment operations: what they must look like, and which differences between them matter.
 import { sameValue } from '../../history/canonical.ts';
-import { HistoryError, show } from '../../history/history-error.ts';
+import { show } from '../../history/history-error.ts';
 import type { Operation } from '../../history/operation.generated.ts';
 import { LIST_OF, STATUSES } from '../../history/payment-names.ts';
 import { type Fields, isFields } from '../../history/text/values.ts';
 import type { CallShape } from '../core/operations/signatures.ts';
+import { valueError } from '../core/operations/values.ts';
 import { canonicalAmount, isAmount, unitsOf } from './amounts.ts';
 
 export const DECLINED = 'card declined';
@@ -86,9 +87,9 @@ export function paymentStatus(payment: Fields, entry: Operation): Status {
   const word = wordIn(payment);
   const status = STATUS_OF_WORD.get(word) ?? (HTTP_SUCCESS.test(word) ? 'succeeded' : undefined);
   if (status !== undefined) return status;
-  throw new HistoryError(
+  throw valueError(
+    entry,
     `unknown status ${show(given)} in ${entry.f}. Say what it means with --rename ${typeof given === 'string' ? given : show(given)}=STATUS (succeeded, refunded, pending or failed), or translate it in the client`,
-    { operation: entry.index, field: 'value' },
   );
 }
 

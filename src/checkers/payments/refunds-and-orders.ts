@@ -6,7 +6,7 @@ import { cite, sentence } from '../../history/text/sentence.ts';
 import type { Fields } from '../../history/text/values.ts';
 import { groupBy } from '../../support/group-by.ts';
 import type { Findings } from '../core/findings.ts';
-import { endOf, startOf } from '../exactly-once/effects.ts';
+import { endOf, startOf } from '../core/operations/precedence.ts';
 import { unitsOf } from './amounts.ts';
 import { firstShown, possibleCausesOf, type Ledger, type Payment, askedIn } from './ledger.ts';
 import { isAsAsked, DECLINED, ORDER_FIELDS } from './payment-values.ts';

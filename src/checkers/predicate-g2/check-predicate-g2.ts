@@ -1,19 +1,14 @@
 import { identityOf } from '../../history/canonical.ts';
 import type { History, Invocation } from '../../history/history.ts';
-import { HistoryError, show } from '../../history/history-error.ts';
 import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
+import { isPair } from '../../history/text/values.ts';
+import { groupBy } from '../../support/group-by.ts';
 import { Findings } from '../core/findings.ts';
-import { resultOf } from '../core/operations/values.ts';
+import { invalidValue, resultOf } from '../core/operations/values.ts';
 import type { Verdict } from '../core/verdict.ts';
 import { parseWorkloadLevel, workloadVerdict, type WorkloadLevels } from '../isolation/level.ts';
 
 const LEVELS: WorkloadLevels = { workload: 'g2', forbiddenBy: ['serializable'] };
-
-/** The successful insertions of one pair. */
-interface Pair {
-  readonly key: unknown;
-  readonly inserted: Invocation[];
-}
 
 /**
  * Checks for G2 with predicate reads (Adya's thesis, 1999; Jepsen's `adya` workload). Two transactions each insert one
@@ -26,23 +21,15 @@ interface Pair {
  */
 export function checkPredicateG2(history: History, level = 'serializable'): Verdict {
   const requested = parseWorkloadLevel(LEVELS, level);
-  const pairs = new Map<unknown, Pair>();
-  const attempts = new Map<unknown, number>();
-  for (const invocation of history.of('insert')) {
-    const key = keyOf(invocation);
-    const identity = identityOf(key);
-    attempts.set(identity, (attempts.get(identity) ?? 0) + 1);
-    if (invocation.outcome !== 'ok') continue;
-    const pair = pairs.get(identity);
-    if (pair === undefined) pairs.set(identity, { key, inserted: [invocation] });
-    else pair.inserted.push(invocation);
-  }
+  const byPair = (some: readonly Invocation[]) => [...groupBy(some, (one) => identityOf(keyOf(one))).values()];
+  const pairs = byPair(history.of('insert'));
+  const successes = history.of('insert').filter(({ outcome }) => outcome === 'ok');
   const findings = new Findings();
-  for (const pair of pairs.values()) if (pair.inserted.length > 1) findings.add('G2', () => describePhantom(pair));
-  const contested = [...attempts.values()].filter((count) => count > 1).length;
-  const insertions = [...pairs.values()].reduce((sum, { inserted }) => sum + inserted.length, 0);
-  const exercised = { pairs: attempts.size, contestedPairs: contested, insertions };
-  if (contested === 0 || insertions === 0)
+  for (const inserted of byPair(successes))
+    if (inserted.length > 1) findings.add('G2', () => describePhantom(inserted));
+  const contested = pairs.filter(({ length }) => length > 1).length;
+  const exercised = { pairs: pairs.length, contestedPairs: contested, insertions: successes.length };
+  if (contested === 0 || successes.length === 0)
     return {
       verdict: 'vacuous',
       exercised,
@@ -51,9 +38,9 @@ export function checkPredicateG2(history: History, level = 'serializable'): Verd
   return workloadVerdict(requested, LEVELS.forbiddenBy, findings.all(), exercised);
 }
 
-function describePhantom({ key, inserted }: Pair): Sentence {
+function describePhantom(inserted: readonly Invocation[]): Sentence {
   return {
-    ...sentence`${cite.list(inserted.map(({ invoke }) => cite.operation(invoke, 'insert')))} succeeded for key ${cite.key(key)}: each inserted its row because its query missed the other's, so each would have to come first`,
+    ...sentence`${cite.list(inserted.map(({ invoke }) => cite.operation(invoke, 'insert')))} succeeded for key ${cite.key(keyOf(inserted[0]!))}: each inserted its row because its query missed the other's, so each would have to come first`,
     operations: inserted.map((invocation) => resultOf(invocation).index),
   };
 }
@@ -61,11 +48,10 @@ function describePhantom({ key, inserted }: Pair): Sentence {
 /** The key of an insertion. The value is `[key, [a, b]]`, or `[a, b]` if the key is a separate field. */
 function keyOf({ invoke }: Invocation): unknown {
   const [key, ids] = invoke['key'] === undefined ? asArray(invoke.value) : [invoke['key'], invoke.value];
-  if (Array.isArray(ids) && ids.length === 2 && ids.filter((id) => id === null).length === 1) return key;
-  const problem = `invalid insertion ${show(invoke.value)}; expected [key, [id, null]] or [key, [null, id]]`;
-  throw new HistoryError(problem, { operation: invoke.index, field: 'value' });
+  if (isPair(ids) && ids.filter((id) => id === null).length === 1) return key;
+  throw invalidValue(invoke, '[key, [id, null]] or [key, [null, id]]');
 }
 
 function asArray(value: unknown): readonly unknown[] {
-  return Array.isArray(value) && value.length === 2 ? value : [];
+  return isPair(value) ? value : [];
 }

@@ -1,10 +1,9 @@
-import { HistoryError, show } from '../../history/history-error.ts';
 import type { Operation } from '../../history/operation.generated.ts';
 import { cite, sentence } from '../../history/text/sentence.ts';
 import { checkOptions, is } from '../../support/options.ts';
 import { readCore } from '../core/cluster/core.ts';
 import type { Guarantee } from '../core/guarantee.ts';
-import { fieldsOf } from '../core/operations/values.ts';
+import { fieldsOf, invalidValue } from '../core/operations/values.ts';
 import { type Anomaly, verdictOf } from '../core/verdict.ts';
 
 const SHAPE = '{ queue, pending }';
@@ -41,11 +40,7 @@ export function drainedQueues(options: DrainedQueuesOptions): Guarantee {
 
 function findBacklog(report: Operation): readonly Anomaly[] {
   const { queue, pending } = fieldsOf(report, SHAPE);
-  if (typeof queue !== 'string' || typeof pending !== 'number')
-    throw new HistoryError(`invalid value of "${report.f}": ${show(report.value)}; expected ${SHAPE}`, {
-      operation: report.index,
-      field: 'value',
-    });
+  if (typeof queue !== 'string' || typeof pending !== 'number') throw invalidValue(report, SHAPE);
   if (pending <= 0) return [];
   const backlog = sentence`${cite.node(report.process)} still had ${cite.count(pending, 'item')} in its queue ${queue}${cite.entries(report)}`;
   return [

@@ -8,6 +8,7 @@ import { readCore } from '../core/cluster/core.ts';
 import { finalPhaseStart } from '../core/cluster/phases.ts';
 import { clientOf, readTopology } from '../core/cluster/topology.ts';
 import type { Guarantee, Tradeoff } from '../core/guarantee.ts';
+import { endOf } from '../core/operations/precedence.ts';
 import { type Verdict, verdictOf } from '../core/verdict.ts';
 
 /** A service-level objective. */
@@ -134,7 +135,6 @@ function countOmitted(
  */
 function endsWell(history: History, finalIndex: number, objective: Objective): boolean {
   if (history.invocations.every(({ invoke }) => invoke.index < finalIndex)) {
-    const endOf = ({ completion }: Invocation): number => completion?.index ?? Infinity;
     return isServedWell(
       history,
       history.invocations.reduce((last, next) => (endOf(next) > endOf(last) ? next : last)),

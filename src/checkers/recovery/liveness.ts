@@ -1,6 +1,5 @@
 import { classOf, isExempt } from '../../history/declarations.ts';
 import type { History, Invocation } from '../../history/history.ts';
-import { HistoryError, show } from '../../history/history-error.ts';
 import { isStuckEvent, type Stuck, type TaskWait, type WaitingTask } from '../../history/observations.ts';
 import type { Operation } from '../../history/operation.generated.ts';
 import { cite, sentence, type Sentence } from '../../history/text/sentence.ts';
@@ -11,7 +10,7 @@ import { readFaultSpans } from '../core/cluster/fault-spans.ts';
 import { finalPhaseDelay, finalPhaseStart } from '../core/cluster/phases.ts';
 import { demandOf, suffices } from '../core/cluster/quorums.ts';
 import type { Guarantee } from '../core/guarantee.ts';
-import { fieldsOf } from '../core/operations/values.ts';
+import { fieldsOf, invalidValue } from '../core/operations/values.ts';
 import { type Anomaly, type Verdict, verdictOf } from '../core/verdict.ts';
 
 /** The servers that healed; undefined if all did. */
@@ -186,14 +185,11 @@ function reportFailure(invocation: Invocation, core: Core): Anomaly {
  */
 function hasCopyOutside(history: History, core: ReadonlySet<string>): boolean {
   const reports = history.nemesis().filter(({ f }) => f === 'last-copies');
-  return reports.some(({ index, value }) => {
-    const { servers }: { servers?: unknown } = value ?? {};
+  return reports.some((report) => {
+    const { servers }: { servers?: unknown } = report.value ?? {};
     if (Array.isArray(servers) && servers.every((name) => typeof name === 'string'))
       return servers.some((name) => !core.has(name));
-    throw new HistoryError(`invalid value of "last-copies": ${show(value)}; expected { servers: [name, …] }`, {
-      operation: index,
-      field: 'value',
-    });
+    throw invalidValue(report, '{ servers: [name, …] }');
   });
 }
 
@@ -216,10 +212,7 @@ function tasksOf(recorded: Operation): readonly WaitingTask[] {
     return typeof node === 'string' && typeof waitsFor === 'string' && Array.isArray(nodes) && Array.isArray(next);
   };
   if (Array.isArray(tasks) && tasks.every(isTask)) return tasks;
-  throw new HistoryError(`invalid wait-for graph ${show(recorded.value)}; expected ${SHAPE}`, {
-    operation: recorded.index,
-    field: 'value',
-  });
+  throw invalidValue(recorded, SHAPE);
 }
 
 /** The explanation of a blocked task. */
@@ -238,7 +231,7 @@ interface Explained {
  *
  * @param core the servers that healed. Undefined if all did, in which case no wait is justified.
  */
-function explainWait(graph: WaitGraph, start: WaitingTask, core: ReadonlySet<string> | undefined): Explained {
+function explainWait(graph: WaitGraph, start: WaitingTask, core: Core): Explained {
   const chain: Sentence[] = [];
   const verdicts = new Map<number, boolean>();
   const left = new Set<number>();
@@ -265,7 +258,7 @@ function isExcused(
   task: WaitingTask,
   next: readonly WaitingTask[],
   verdicts: ReadonlyMap<number, boolean>,
-  core: ReadonlySet<string> | undefined,
+  core: Core,
 ): boolean {
   if (core === undefined) return false;
   const isExcusedTask = ({ task: number }: WaitingTask): boolean => verdicts.get(number) === true;
@@ -280,7 +273,7 @@ function isExcused(
 function describeTask(
   { node, name, waitsFor, sinceMicros, untilMicros, nodes }: TaskWait,
   isAbandoned: boolean,
-  core: ReadonlySet<string> | undefined,
+  core: Core,
 ): Sentence {
   const deadline =
     untilMicros === null ? sentence`no timeout` : sentence`a deadline at ${cite.time(untilMicros * 1000)}`;

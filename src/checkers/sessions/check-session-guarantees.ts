@@ -3,6 +3,7 @@ import type { History, Invocation } from '../../history/history.ts';
 import type { Operation, Process } from '../../history/operation.generated.ts';
 import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
 import { partitionPoint } from '../../support/binary-search.ts';
+import { getOrInsert } from '../../support/get-or-insert.ts';
 import { clientOf, readTopology } from '../core/cluster/topology.ts';
 import { Findings } from '../core/findings.ts';
 import type { Guarantee, Measure, Tradeoff } from '../core/guarantee.ts';
@@ -183,7 +184,7 @@ class SessionCheck {
 
   #versionOf({ key, value, register, write: writer, lastDelete }: TracedAccess, process: Process): Version {
     if (writer !== undefined)
-      return entryOf(this.#versions, writer, () => ({
+      return getOrInsert(this.#versions, writer, () => ({
         key,
         value,
         writer,
@@ -194,15 +195,15 @@ class SessionCheck {
     const unwritten = { key, value, writer, client: undefined, writtenAt: -1, writtenBy: -1 };
     // Two reads of an absent key may have seen different deletes, so each has its own version.
     if (lastDelete !== undefined) return { ...unwritten, writtenBy: acknowledgedAt(lastDelete) };
-    return entryOf(this.#versions, `${register} ${canonicalText(value)}`, () => unwritten);
+    return getOrInsert(this.#versions, `${register} ${canonicalText(value)}`, () => unwritten);
   }
 
   #add(access: TracedAccess): void {
     const { operation, isRead, register } = access;
     const process = this.#firstProcesses.get(operation.invoke.process)!;
     const version = this.#versionOf(access, process);
-    const sessions = entryOf(this.#sessions, register, () => new Map<Process, Session>());
-    const own = entryOf(sessions, process, (): Session => ({
+    const sessions = getOrInsert(this.#sessions, register, () => new Map<Process, Session>());
+    const own = getOrInsert(sessions, process, (): Session => ({
       written: new Accesses(),
       read: new Accesses(),
       seen: new Map(),
@@ -211,7 +212,7 @@ class SessionCheck {
     if (operation.outcome !== 'ok') return;
     if (!isRead) return own.written.add(operation.invoke.index, version);
     const read = { index: resultOf(operation).index, process };
-    const seen = entryOf(this.#seen, process, (): Seen => new Map());
+    const seen = getOrInsert(this.#seen, process, (): Seen => new Map());
     this.#compareWithOwn(read, version, own);
     this.#compareWithWriters(read, version, sessions, seen);
     own.read.add(read.index, version);
@@ -291,11 +292,6 @@ function see(seen: Seen, version: Version): void {
   if (process === undefined) return;
   const latest = seen.get(process);
   if (latest === undefined || version.writtenAt > latest.writtenAt) seen.set(process, version);
-}
-
-function entryOf<Key, Value>(map: Map<Key, Value>, key: Key, make: () => Value): Value {
-  if (!map.has(key)) map.set(key, make());
-  return map.get(key)!;
 }
 
 /** Whether a version was certainly overwritten by the other: its write completed before the other's began. */

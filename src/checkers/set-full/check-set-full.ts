@@ -3,6 +3,7 @@ import type { History, Invocation } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.generated.ts';
 import { operationNoun } from '../../history/text/operation-sentence.ts';
 import { type Citable, cite, type Sentence, sentence } from '../../history/text/sentence.ts';
+import { getOrInsert } from '../../support/get-or-insert.ts';
 import { NANOS_PER_MILLI } from '../../support/units.ts';
 import { HINT_ON_FAIL } from '../core/describe.ts';
 import { Findings } from '../core/findings.ts';
@@ -10,7 +11,7 @@ import type { Guarantee } from '../core/guarantee.ts';
 import { checkedOnline, ifViolated, type IncrementalCheck } from '../core/online/incremental-check.ts';
 import { hasFinalMarks, HINT_ON_FINAL, isMarkedFinal } from '../core/operations/final-reads.ts';
 import { resultOf, returnedList, withOtherType } from '../core/operations/values.ts';
-import { type Anomaly, type Verdict, verdictOf, type Violated } from '../core/verdict.ts';
+import { type Anomaly, type Verdict, verdictOf, type Violated, withHints } from '../core/verdict.ts';
 
 const MAX_LISTED = 5;
 
@@ -129,10 +130,8 @@ class SetCheck implements IncrementalCheck {
       counts.checkedElements++;
       if (missed === undefined) continue;
       const final = missed.latest === unmarkedFinal?.invoke ? unmarkedFinal : missed.final;
-      if (final !== undefined) {
-        if (!lost.has(final)) lost.set(final, []);
-        lost.get(final)!.push(element);
-      } else {
+      if (final !== undefined) getOrInsert(lost, final, () => []).push(element);
+      else {
         counts.staleElements++;
         const millis = Math.ceil((missed.latest.time - proofNanos) / NANOS_PER_MILLI);
         if (this.#hasTimes) counts.millisecondsUntilStable = Math.max(counts.millisecondsUntilStable, millis);
@@ -154,7 +153,7 @@ class SetCheck implements IncrementalCheck {
       ...(findings.has('aborted-read') ? [HINT_ON_FAIL] : []),
       ...(lost.size > 0 && !isMarked ? [HINT_ON_FINAL] : []),
     ];
-    return verdict.verdict === 'violated' && hints.length > 0 ? { ...verdict, hints } : verdict;
+    return withHints(verdict, hints);
   }
 
   #completeAddition(add: Invocation, element: Element): void {

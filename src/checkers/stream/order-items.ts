@@ -1,8 +1,8 @@
 import { sameValue } from '../../history/canonical.ts';
 import type { Invocation } from '../../history/history.ts';
 import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
+import { endOf, startOf } from '../core/operations/precedence.ts';
 import { resultOf, returnedList } from '../core/operations/values.ts';
-import { endOf, startOf } from '../exactly-once/effects.ts';
 import { type Item, precedes, START, type StreamReader } from './readers.ts';
 
 /** The first delivery of an item to a reader. */

@@ -6,8 +6,8 @@ import { isFields } from '../../history/text/values.ts';
 import { groupBy } from '../../support/group-by.ts';
 import type { Findings } from '../core/findings.ts';
 import { finalReads } from '../core/operations/final-reads.ts';
+import { endOf, startOf } from '../core/operations/precedence.ts';
 import { invalidValue, resultOf, returnedList } from '../core/operations/values.ts';
-import { endOf, startOf } from '../exactly-once/effects.ts';
 
 /** An item that is in the stream. It was appended between the start of `publish` and the end of `proof`. */
 export interface Item {

@@ -5,7 +5,7 @@ import { HINT_ON_FAIL } from '../core/describe.ts';
 import { Findings } from '../core/findings.ts';
 import type { Guarantee } from '../core/guarantee.ts';
 import { hasFinalMarks, HINT_ON_FINAL } from '../core/operations/final-reads.ts';
-import type { Verdict } from '../core/verdict.ts';
+import { type Verdict, withHints } from '../core/verdict.ts';
 import { ItemOrder } from './order-items.ts';
 import { Readers } from './readers.ts';
 
@@ -68,5 +68,5 @@ function check(history: History, atLeastOnce: boolean): Verdict {
     ...(findings.has('duplicate') ? [HINT_ON_REPEATS] : []),
     ...(restsOnFinalRead && !hasFinalMarks(history.of('fetch')) ? [HINT_ON_FINAL] : []),
   ];
-  return verdict.verdict === 'violated' && hints.length > 0 ? { ...verdict, hints } : verdict;
+  return withHints(verdict, hints);
 }

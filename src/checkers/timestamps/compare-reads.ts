@@ -1,12 +1,12 @@
 import { identityOf } from '../../history/canonical.ts';
 import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
 import type { Findings } from '../core/findings.ts';
+import { isSame } from '../isolation/micro-operations.ts';
 import type { KeyState, KeyObservation, Version } from './key-state.ts';
 import type { TimestampEvent } from './events.ts';
 import {
   indexOf,
   introduceTimestamped,
-  isSame,
   type KeyAccess,
   ownWrites,
   sameElements,

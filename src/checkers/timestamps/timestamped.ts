@@ -7,6 +7,7 @@ import { cite, sentence, type Sentence } from '../../history/text/sentence.ts';
 import { unexpectedKey } from '../core/operations/validated.ts';
 import {
   assertSameMicroOperations,
+  isSame,
   microOperations,
   requestedSteps,
   validateMicroOperation,
@@ -147,10 +148,6 @@ export function missingTimestamp(completion: Operation, field: TimestampField, p
 
 export function isWrite(access: KeyAccess): boolean {
   return access[0] !== 'r';
-}
-
-export function isSame(a: unknown, b: unknown): boolean {
-  return a === b || identityOf(a) === identityOf(b);
 }
 
 export function sameElements(a: readonly unknown[], b: readonly unknown[]): boolean {

@@ -5,15 +5,16 @@ import { HistoryError, show } from '../../history/history-error.ts';
 import type { Operation } from '../../history/operation.generated.ts';
 import { countOf } from '../../history/text/plain-text.ts';
 import { cite, sentence, type Sentence } from '../../history/text/sentence.ts';
+import { getOrInsert } from '../../support/get-or-insert.ts';
 import { checkOptions, is } from '../../support/options.ts';
 import { HINT_ON_FAIL } from '../core/describe.ts';
 import { Findings, withEvidence } from '../core/findings.ts';
 import type { Guarantee } from '../core/guarantee.ts';
 import { checkedOnline, ifViolated, type IncrementalCheck } from '../core/online/incremental-check.ts';
 import { hasFinalMarks, HINT_ON_FINAL, isMarkedFinal } from '../core/operations/final-reads.ts';
-import { invalidValue, resultOf, returnedList } from '../core/operations/values.ts';
-import { type Verdict, verdictOf, type Violated } from '../core/verdict.ts';
-import { endOf, startOf } from '../exactly-once/effects.ts';
+import { endOf, startOf } from '../core/operations/precedence.ts';
+import { invalidValue, resultOf, returnedList, valueError } from '../core/operations/values.ts';
+import { type Verdict, verdictOf, type Violated, withHints } from '../core/verdict.ts';
 import { QueueItem, Receipts } from './queue-item.ts';
 
 const HINT_ON_DUPLICATES = 'if the queue may redeliver items, check it with --at-least-once';
@@ -99,10 +100,10 @@ class QueueCheck implements IncrementalCheck {
     if (value === null) throw invalidValue(call.invoke, 'an item other than null');
     const complete = f === 'enqueue' ? this.#enqueue(call) : this.#answer(call);
     if (!this.#hasAcks || this.#repeated === undefined) return complete;
-    const { index, value: item } = this.#repeated.invoke;
-    throw new HistoryError(
-      `${show(item)} is enqueued again, but a queue with "ack" or "nack" needs unique items; add an id to each attempt`,
-      { operation: index, field: 'value' },
+    const { invoke } = this.#repeated;
+    throw valueError(
+      invoke,
+      `${show(invoke.value)} is enqueued again, but a queue with "ack" or "nack" needs unique items; add an id to each attempt`,
     );
   }
 
@@ -156,7 +157,7 @@ class QueueCheck implements IncrementalCheck {
     const item = this.#items.get(identityOf(value));
     if (item?.deliver(delivery) !== true) return this.#reportImpossible(value, delivery, item);
     if (!this.#atLeastOnce) return;
-    const receipts = this.#receiptsOf(item);
+    const receipts = getOrInsert(this.#receipts, item, () => new Receipts());
     const { ack } = receipts;
     receipts.deliver(delivery);
     if (ack !== undefined && endOf(ack) < startOf(delivery))
@@ -193,11 +194,6 @@ class QueueCheck implements IncrementalCheck {
         else receipts.reject(call);
       }
     };
-  }
-
-  #receiptsOf(item: QueueItem): Receipts {
-    if (!this.#receipts.has(item)) this.#receipts.set(item, new Receipts());
-    return this.#receipts.get(item)!;
   }
 
   #reportImpossible(value: unknown, delivery: Invocation, item: QueueItem | undefined): void {
@@ -254,7 +250,7 @@ class QueueCheck implements IncrementalCheck {
       this.#findings.has('duplicated') && HINT_ON_DUPLICATES,
       !isExcused && !this.#end.hasMarks && end?.invoke.f === 'dequeue' && HINT_ON_FINAL,
     ].filter((text) => text !== false);
-    return verdict.verdict === 'violated' && hints.length > 0 ? { ...verdict, hints } : verdict;
+    return withHints(verdict, hints);
   }
 
   /** The number of items that removals of unknown outcome may have taken for good, or may still hold. */

@@ -1,7 +1,7 @@
 import type { Invocation } from '../../history/history.ts';
 import { cite, sentence, type Sentence } from '../../history/text/sentence.ts';
 import { isMarkedFinal } from '../core/operations/final-reads.ts';
-import { endOf, startOf } from '../exactly-once/effects.ts';
+import { endOf, startOf } from '../core/operations/precedence.ts';
 
 /** A delivery, and the first successful `nack` by which its process returned the item. */
 interface Lease {

@@ -1,8 +1,10 @@
 import { isPlainObject, NESTING_LIMIT } from '../canonical.ts';
 import { HistoryError, locate, show } from '../history-error.ts';
 import type { History } from '../history.ts';
+import { formatNumber } from '../json/exact-json.ts';
 import type { Operation } from '../operation.generated.ts';
 import { orderFields } from '../operation.ts';
+import { isPair } from '../text/values.ts';
 
 const KEYWORD = /^[A-Za-z_][\w.*+!?-]*(?:\/[A-Za-z_][\w.*+!?-]*)?$/;
 const INTEGER_NAME = /^(?:0|-?[1-9]\d{0,14})$/;
@@ -52,7 +54,7 @@ function formatEdn(value: unknown, field: string, depth = 0): string {
   if (value === null) return 'nil';
   if (typeof value === 'string' || typeof value === 'boolean') return JSON.stringify(value);
   if (typeof value === 'bigint') return `${value}N`;
-  if (typeof value === 'number') return formatNumber(value);
+  if (typeof value === 'number') return numberNames[String(value)] ?? formatNumber(value);
   if (depth >= NESTING_LIMIT) throw new HistoryError(`nests deeper than ${NESTING_LIMIT} levels`, { field });
   if (Array.isArray(value)) return `[${value.map((item) => formatEdn(item, field, depth + 1)).join(' ')}]`;
   if (!isPlainObject(value)) throw new HistoryError(`${show(value)} can't be written; expected plain data`, { field });
@@ -75,20 +77,11 @@ function formatTagged(key: string, value: unknown, field: string, depth: number)
     if (tag === 'ratio' && /^-?\d+\/[1-9]\d*$/.test(value)) return value;
     if (tag === 'decimal' && /^-?\d+(?:\.\d*)?(?:e-?\d+)?$/i.test(value)) return `${value}M`;
   }
-  if (tag === 'map' && isPairs(value)) {
+  if (tag === 'map' && Array.isArray(value) && value.every(isPair)) {
     const pairs = value.map((pair) => pair.map((item) => formatEdn(item, field, depth + 1)).join(' '));
     return `{${pairs.join(', ')}}`;
   }
   return KEYWORD.test(tag) ? `#${tag} ${formatEdn(value, field, depth + 1)}` : undefined;
-}
-
-function isPairs(value: unknown): value is readonly (readonly [unknown, unknown])[] {
-  return Array.isArray(value) && value.every((pair) => Array.isArray(pair) && pair.length === 2);
-}
-
-function formatNumber(value: number): string {
-  if (!Number.isFinite(value)) return numberNames[String(value)] ?? 'nil';
-  return Number.isInteger(value) && !Number.isSafeInteger(value) ? value.toExponential() : JSON.stringify(value);
 }
 
 function formatKey(name: string): string {

@@ -30,15 +30,14 @@ const PACKED: readonly (readonly [from: number, zero: number, bytes: number])[] 
 export class FressianReader {
   readonly #bytes: Uint8Array;
   readonly #takeStruct: (struct: Struct) => unknown;
-  #position: number;
+  #position = 0;
   #priority: unknown[] = [];
   #structs: { readonly tag: string; readonly size: number }[] = [];
 
   /** @param takeStruct converts a struct to data */
-  constructor(bytes: Uint8Array, takeStruct: (struct: Struct) => unknown, position = 0) {
+  constructor(bytes: Uint8Array, takeStruct: (struct: Struct) => unknown) {
     this.#bytes = bytes;
     this.#takeStruct = takeStruct;
-    this.#position = position;
   }
 
   get isAtEnd(): boolean {

@@ -1,7 +1,7 @@
 import { HistoryError } from '../history-error.ts';
 import type { RecordSink } from '../format.ts';
 import { decodeText, rejectLongOperation } from '../lines.ts';
-import { parseJson } from './exact-json.ts';
+import { parseLine } from './read-jsonl.ts';
 
 const NEWLINE = 10;
 const SPACE = 32;
@@ -111,15 +111,8 @@ class Elements {
   #parse(text: string): void {
     const line = lineOfStart(text, this.#elementLine);
     if (text.trim() === '') throw new HistoryError('missing operation before or after a comma', { line });
-    let element: unknown;
-    try {
-      element = parseJson(text);
-    } catch (error) {
-      if (error instanceof HistoryError) throw error.within({ line });
-      throw new HistoryError(`is not JSON: ${(error as Error).message}`, { line });
-    }
     this.#count++;
-    this.#sink(element, line);
+    this.#sink(parseLine(text, line, true), line);
   }
 }
 

@@ -3,6 +3,8 @@ import { History } from '../../../history/history.ts';
 import { HistoryError, show } from '../../../history/history-error.ts';
 import { isLivelock, isStuckEvent } from '../../../history/observations.ts';
 import type { Operation } from '../../../history/operation.generated.ts';
+import { attempt } from '../../../support/attempt.ts';
+import { partitionPoint } from '../../../support/binary-search.ts';
 import { groupBy } from '../../../support/group-by.ts';
 import { IMPLICIT_LIVENESS } from '../../recovery/liveness.ts';
 import type { Guarantee } from '../guarantee.ts';
@@ -153,18 +155,9 @@ export function checkGuarantees(recorded: History, claim: CheckedClaim): readonl
 
 /** Finds an operation that a checker cannot read, by binary search over prefixes of the history. */
 function findUnreadable(operations: readonly Operation[], check: Guarantee['check']): number {
-  let readable = 0;
-  let unreadable = operations.length;
-  while (unreadable - readable > 1) {
-    const middle = (readable + unreadable) >> 1;
-    try {
-      check(new History(operations.slice(0, middle), { approximateTime: true }));
-      readable = middle;
-    } catch {
-      unreadable = middle;
-    }
-  }
-  return unreadable - 1;
+  const isReadable = (length: number): boolean =>
+    attempt(() => check(new History(operations.slice(0, length), { approximateTime: true }))) !== undefined;
+  return partitionPoint(1, operations.length, isReadable) - 1;
 }
 
 /** Drops the certificate, which is as long as the history. Checkers and `checkGuarantees` still return it. */

@@ -14,12 +14,6 @@ export function latenciesOf(micros: readonly number[]): Latencies {
   return counts;
 }
 
-export function addLatencies(a: Latencies = {}, b: Latencies = {}): Latencies {
-  const sum: Record<string, number> = { ...a };
-  for (const [bucket, count] of Object.entries(b)) sum[bucket] = (sum[bucket] ?? 0) + count;
-  return sum;
-}
-
 export function countLatencies(latencies: Latencies): number {
   return Object.values(latencies).reduce((sum, count) => sum + count, 0);
 }

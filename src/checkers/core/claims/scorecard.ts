@@ -1,6 +1,8 @@
 import { countOf, countText } from '../../../history/text/plain-text.ts';
+import { getOrInsert } from '../../../support/get-or-insert.ts';
 import { groupBy } from '../../../support/group-by.ts';
 import { addOutcomes } from '../../availability/outcome-counts.ts';
+import { addCounts } from '../counts.ts';
 import {
   type Anomaly,
   verdictOnRun,
@@ -23,7 +25,6 @@ import {
   type SkippedFault,
   type TradeoffMeasure,
 } from './claim-result.ts';
-import { addLatencies } from './latencies.ts';
 import { parseUsageNote, withHostsOf } from './usage-notes.ts';
 
 /** The result of one run. */
@@ -120,10 +121,7 @@ export class ScoreTally {
   add({ seed, claimResult, faults = [], reproduce }: ScoredRun): void {
     this.#runs++;
     for (const { verdict, ...guarantee } of claimResult.guarantees) {
-      const { name } = guarantee;
-      let tally = this.#guarantees.get(name);
-      if (tally === undefined) this.#guarantees.set(name, (tally = new GuaranteeTally(guarantee)));
-      tally.add({ seed, verdict });
+      getOrInsert(this.#guarantees, guarantee.name, () => new GuaranteeTally(guarantee)).add({ seed, verdict });
     }
     for (const measure of claimResult.tradeoffs) this.#addTradeoff(measure);
     // Group by the first line only. The rest quotes a log, which differs between runs.
@@ -190,7 +188,7 @@ class GuaranteeTally {
   readonly #guarantee: Omit<GuaranteeResult, 'verdict'>;
   readonly #runs: Record<VerdictKind, number> = { holds: 0, violated: 0, unknown: 0, vacuous: 0 };
   readonly #first = new Map<VerdictKind, CheckedSeed>();
-  readonly #exercised: Record<string, number> = {};
+  #exercised: Exercised = {};
   readonly #reads = new Map<string, true | string>();
 
   constructor(guarantee: Omit<GuaranteeResult, 'verdict'>) {
@@ -201,7 +199,7 @@ class GuaranteeTally {
     const kind = run.verdict.verdict;
     this.#runs[kind]++;
     if (!this.#first.has(kind)) this.#first.set(kind, run);
-    addExercised(this.#exercised, run.verdict.exercised);
+    this.#exercised = addCounts([this.#exercised, run.verdict.exercised]);
     if ('reads' in run.verdict)
       for (const [name, found] of Object.entries(run.verdict.reads))
         if (found === true || !this.#reads.has(name)) this.#reads.set(name, found);
@@ -218,16 +216,12 @@ class GuaranteeTally {
       ...this.#guarantee,
       verdict,
       runs: { ...this.#runs },
-      exercised: { ...this.#exercised },
+      exercised: this.#exercised,
       firstFailingSeed: verdict === 'violated' ? first?.seed : undefined,
       anomalies: first?.verdict.verdict === 'violated' ? first.verdict.anomalies : [],
       reason: absent ?? (undecided !== undefined && 'reason' in undecided ? undecided.reason : undefined),
     };
   }
-}
-
-function addExercised(sums: Record<string, number>, exercised: Exercised): void {
-  for (const [what, times] of Object.entries(exercised)) sums[what] = (sums[what] ?? 0) + times;
 }
 
 const NO_COST: AvailabilityCost = {
@@ -258,8 +252,8 @@ function addCosts(a: AvailabilityCost, b: AvailabilityCost): AvailabilityCost {
       observed: (a.majority?.observed ?? 0) + (b.majority?.observed ?? 0),
       of: (a.majority?.of ?? 0) + (b.majority?.of ?? 0),
     },
-    partitionLatencies: addLatencies(a.partitionLatencies, b.partitionLatencies),
-    healthyLatencies: addLatencies(a.healthyLatencies, b.healthyLatencies),
+    partitionLatencies: addCounts([a.partitionLatencies ?? {}, b.partitionLatencies ?? {}]),
+    healthyLatencies: addCounts([a.healthyLatencies ?? {}, b.healthyLatencies ?? {}]),
     ...((a.outcomes ?? b.outcomes) && { outcomes: addOutcomes([...(a.outcomes ?? []), ...(b.outcomes ?? [])]) }),
     serveAgainMicros: returns.length === 0 ? undefined : Math.max(...returns),
   };
@@ -268,7 +262,7 @@ function addCosts(a: AvailabilityCost, b: AvailabilityCost): AvailabilityCost {
 /** The words that follow the verdict on a guarantee, as in `in 8 of 10 runs, vacuous in 2`. */
 export function describeRuns({ runs, verdict }: GuaranteeScore): string {
   if (runs[verdict] === 0 && runs.holds > 0) return `although it held in ${countOf(runs.holds, 'run')}`;
-  const kinds = (['violated', 'unknown', 'holds', 'vacuous'] as const).filter((kind) => runs[kind] > 0);
+  const kinds = KINDS.filter((kind) => runs[kind] > 0);
   const total = kinds.reduce((sum, kind) => sum + runs[kind], 0);
   const share = runs[verdict] === total ? '' : `${countText(runs[verdict])} of `;
   const others = kinds.filter((kind) => kind !== verdict).map((kind) => `${kind} in ${countText(runs[kind])}`);

@@ -1,7 +1,9 @@
 import type { History, Invocation } from '../../../history/history.ts';
+import { getOrInsert } from '../../../support/get-or-insert.ts';
 import {
   CLIENT_TOLERANCE,
   type FaultState,
+  hasLink,
   isTolerable,
   isUnimpaired,
   readFaultStates,
@@ -59,7 +61,7 @@ export class Cluster {
   #isOnMinority(client: number, states: readonly FaultState[], demand: Demand, onlyListens: boolean): boolean {
     const home = this.topology.homes[client];
     if (home === undefined || states.length === 0) return false;
-    return cached(
+    return getOrInsert(
       this.#cutOff,
       `${onlyListens} ${reachOf(client, states)} ${this.#quorumKey(client, states, demand)}`,
       () => {
@@ -77,7 +79,7 @@ export class Cluster {
     const { topology } = this;
     const home = topology.homes[client];
     if (home === undefined) return false;
-    return cached(this.#outnumbered, reachOf(client, states), () => {
+    return getOrInsert(this.#outnumbered, reachOf(client, states), () => {
       const facing = [...topology.servers.keys()].filter((server) => isClientFacing(topology, server));
       const reached = serversInReach(topology, states, home).filter((server) => facing.includes(server));
       return (
@@ -90,7 +92,7 @@ export class Cluster {
   outOfReach(client: number, states: readonly FaultState[]): readonly string[] {
     const home = this.topology.homes[client];
     if (home === undefined) return [];
-    return cached(this.#outOfReach, reachOf(client, states), () => {
+    return getOrInsert(this.#outOfReach, reachOf(client, states), () => {
       const reached = serversInReach(this.topology, states, home);
       return this.topology.servers.flatMap(({ name }, server) => (reached.includes(server) ? [] : name));
     });
@@ -101,7 +103,7 @@ export class Cluster {
    * group had during these states.
    */
   quorumSystemOf(client: number, states: readonly FaultState[], demand: Demand): QuorumSystem {
-    return cached(this.#quorumSystems, this.#quorumKey(client, states, demand), () => {
+    return getOrInsert(this.#quorumSystems, this.#quorumKey(client, states, demand), () => {
       const begin = states[0]?.from ?? 0;
       const end = states.at(-1)?.until ?? Infinity;
       const current = this.#voters.filter(({ from, until }) => from < end && until > begin);
@@ -166,12 +168,6 @@ export class Cluster {
   }
 }
 
-function cached<Value>(known: Map<string, Value>, key: string, compute: () => Value): Value {
-  const value = known.get(key) ?? compute();
-  known.set(key, value);
-  return value;
-}
-
 function reachOf(client: number, states: readonly FaultState[]): string {
   return `${client} ${[...new Set(states.map(({ reach }) => reach))].join()}`;
 }
@@ -197,12 +193,10 @@ export function serversInReach(
 
 /** The running client-facing servers that a client had a direct two-way connection to. */
 function usableServers(topology: RecordedTopology, state: FaultState, home: string): readonly number[] {
-  const count = topology.servers.length;
   const homeNumber = topology.servers.findIndex(({ name }) => name === home);
   return [...state.live.keys()].filter((server) => {
     if (state.live[server] === 0 || !isClientFacing(topology, server)) return false;
-    if (server === homeNumber) return true;
-    return state.clientLinks[homeNumber * count + server] === 1 && state.clientLinks[server * count + homeNumber] === 1;
+    return server === homeNumber || hasLink(state, homeNumber, server, state.clientLinks);
   });
 }
 

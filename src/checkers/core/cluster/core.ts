@@ -1,5 +1,5 @@
 import type { History, Invocation } from '../../../history/history.ts';
-import { HistoryError, show } from '../../../history/history-error.ts';
+import { invalidValue } from '../operations/values.ts';
 import { clientOf, readTopology } from './topology.ts';
 
 /**
@@ -13,10 +13,7 @@ export function readCore(history: History): ReadonlySet<string> | undefined {
   const { core }: { core?: unknown } = heal?.value ?? {};
   if (heal === undefined || core === undefined) return undefined;
   if (!Array.isArray(core) || !core.every((name) => typeof name === 'string'))
-    throw new HistoryError(`invalid heal ${show(heal.value)}; expected null or { core: [server, …] }`, {
-      operation: heal.index,
-      field: 'value',
-    });
+    throw invalidValue(heal, 'null or { core: [server, …] }');
   return new Set(core);
 }
 

@@ -1,8 +1,8 @@
 import { type EffectName, hasEffect, hasOnlyEffects, readEffects } from '../../../history/fault-effects.ts';
 import { faultEventOf, recordedGrudge } from '../../../history/fault-intervals.ts';
 import type { History, Invocation } from '../../../history/history.ts';
-import { HistoryError, show } from '../../../history/history-error.ts';
 import type { Operation } from '../../../history/operation.generated.ts';
+import { invalidValue } from '../operations/values.ts';
 
 /** One fault, as recorded in the history. Amounts that don't apply to its kind are 0. */
 export interface FaultSpan {
@@ -51,10 +51,7 @@ function spanOf(kind: string, start: Operation): FaultSpan {
   const lists = [targets === undefined ? [] : targets, ...Object.values(grudge ?? {})];
   if (typeof (grudge ?? {}) === 'object' && lists.every((names) => Array.isArray(names)))
     return { kind, effects, start, targets, grudge, perMillion, micros };
-  throw new HistoryError(`invalid fault ${show(start.value)}; expected lists of servers as its targets, or a grudge`, {
-    operation: start.index,
-    field: 'value',
-  });
+  throw invalidValue(start, 'lists of servers as its targets, or a grudge');
 }
 
 /** The links between `targets` and `others`; false if they are not lists. */

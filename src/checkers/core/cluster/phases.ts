@@ -1,6 +1,6 @@
 import type { History, Invocation } from '../../../history/history.ts';
-import { HistoryError, show } from '../../../history/history-error.ts';
 import type { Delay } from '../../../history/observations.ts';
+import { invalidValue } from '../operations/values.ts';
 import { isOfCore } from './core.ts';
 
 /**
@@ -37,13 +37,7 @@ export function finalPhaseDelay(history: History): Delay | undefined {
   const { plannedIndex, unsettled }: Partial<Delay> = final?.value ?? {};
   if (final === undefined || (plannedIndex ?? unsettled) === undefined) return undefined;
   if (typeof plannedIndex === 'number' && Array.isArray(unsettled)) return { plannedIndex, unsettled };
-  throw new HistoryError(
-    `invalid value of "final": ${show(final.value)}; expected null or { plannedIndex, unsettled }`,
-    {
-      operation: final.index,
-      field: 'value',
-    },
-  );
+  throw invalidValue(final, 'null or { plannedIndex, unsettled }');
 }
 
 /**

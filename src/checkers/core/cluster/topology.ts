@@ -1,7 +1,7 @@
 import type { History } from '../../../history/history.ts';
 import { HistoryError, show } from '../../../history/history-error.ts';
 import type { RequestContext } from '../../../history/text/vocabulary.ts';
-import { fieldsOf } from '../operations/values.ts';
+import { fieldsOf, invalidValue } from '../operations/values.ts';
 
 /** A server as the topology records it. */
 export interface RecordedServer {
@@ -35,11 +35,7 @@ export function readTopology(history: History): RecordedTopology | undefined {
   const recorded = history.nemesis().find((operation) => operation.f === 'topology');
   if (recorded === undefined) return undefined;
   const { servers, clients } = (recorded.value ?? {}) as { servers?: unknown; clients?: unknown };
-  if (!isListOfObjects(servers) || !isListOfObjects(clients))
-    throw new HistoryError(`invalid topology ${show(recorded.value)}; expected its servers and clients`, {
-      operation: recorded.index,
-      field: 'value',
-    });
+  if (!isListOfObjects(servers) || !isListOfObjects(clients)) throw invalidValue(recorded, 'its servers and clients');
   return {
     servers: [...(servers as readonly RecordedServer[])],
     clients: (clients as readonly { name: string }[]).map(({ name }) => name),
@@ -69,9 +65,7 @@ export function readVoters(history: History): readonly RecordedVoters[] {
     const { group, voters, fromSlot } = fieldsOf(observation, shape);
     if (Array.isArray(voters) && typeof fromSlot === 'number')
       return { group, voters, fromSlot, from: observation.index };
-    throw new HistoryError(`invalid voters ${show(observation.value)}; expected ${shape}`, {
-      operation: observation.index,
-    });
+    throw invalidValue(observation, shape);
   });
   return reported.map(({ group, voters, fromSlot, from }) => {
     const next = reported.find((other) => other.group === group && other.fromSlot > fromSlot);

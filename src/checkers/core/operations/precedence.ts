@@ -1,5 +1,17 @@
 import type { Invocation } from '../../../history/history.ts';
+import type { Operation } from '../../../history/operation.generated.ts';
 import { partitionPoint } from '../../../support/binary-search.ts';
+import { isInvocation } from '../findings.ts';
+
+/** The index at which an operation began. An observation takes no time. */
+export function startOf(by: Invocation | Operation): number {
+  return isInvocation(by) ? by.invoke.index : by.index;
+}
+
+/** The index at which an operation completed; Infinity if it never did. */
+export function endOf(by: Invocation | Operation): number {
+  return isInvocation(by) ? (by.completion?.index ?? Infinity) : by.index;
+}
 
 /**
  * The history index at which an operation was acknowledged. Returns `Infinity` if it never was, since an unacknowledged

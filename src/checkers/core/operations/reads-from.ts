@@ -1,8 +1,9 @@
 import { canonicalText } from '../../../history/canonical.ts';
 import type { History, Invocation } from '../../../history/history.ts';
-import { HistoryError, show } from '../../../history/history-error.ts';
+import { show } from '../../../history/history-error.ts';
 import { type Access, type KeyOperations, readAccesses } from './accesses.ts';
 import { acknowledgedAt } from './precedence.ts';
+import { valueError } from './values.ts';
 
 /**
  * A register access, linked to the write that produced its value. The access is either a successful read or a write
@@ -45,17 +46,17 @@ function trace(history: History, operations: KeyOperations): readonly TracedAcce
   ].sort((a, b) => a.index - b.index);
   const writers = new Map<string, Invocation>();
   const lastDeletes = new Map<string, Invocation>();
-  return events.map(({ access: { operation, key, value }, isRead, index }) => {
+  return events.map(({ access: { operation, key, value }, isRead }) => {
     const register = canonicalText(key);
     const name = value === null ? undefined : `${register} ${canonicalText(value)}`;
     const lastDelete = name === undefined ? lastDeletes.get(register) : undefined;
     const write = name === undefined ? undefined : writers.get(name);
     if (isRead) return { operation, isRead, key, value, register, write, lastDelete };
     if (write !== undefined)
-      throw new HistoryError(`${show(value)} is written twice; values must be unique to trace reads to writes`, {
-        operation: index,
-        field: 'value',
-      });
+      throw valueError(
+        operation.invoke,
+        `${show(value)} is written twice; values must be unique to trace reads to writes`,
+      );
     if (name !== undefined) writers.set(name, operation);
     else if (lastDelete === undefined || acknowledgedAt(operation) > acknowledgedAt(lastDelete))
       lastDeletes.set(register, operation);

@@ -12,6 +12,7 @@ import {
   resultParts,
   type Signatures,
 } from './signatures.ts';
+import { valueError } from './values.ts';
 
 /** The values and keys that the operations of a workload may have. */
 export interface CallRules extends Signatures {
@@ -99,8 +100,7 @@ class Validator {
     if (hasUncheckedResult(this.#rules, invoke.f, invoke.value, result)) this.#unchecked.add(invoke.f);
     const invalid = findInvalidValue(this.#rules, invoke.f, invoke.value, result);
     if (invalid === undefined) return;
-    const { index } = invalid.part === 'argument' ? invoke : completion!;
-    throw new HistoryError(invalid.problem, { operation: index, field: 'value' });
+    throw valueError(invalid.part === 'argument' ? invoke : completion!, invalid.problem);
   }
 }
 

@@ -1,7 +1,7 @@
 import type { Invocation } from '../../../history/history.ts';
 import { HistoryError, show } from '../../../history/history-error.ts';
 import type { Operation } from '../../../history/operation.generated.ts';
-import { isFields } from '../../../history/text/values.ts';
+import { isFields, isPair } from '../../../history/text/values.ts';
 
 /** One operation of a transaction or a snapshot: `["r" | "w" | "append", key, value]`. */
 export type Micro = readonly [f: string, key: unknown, value: unknown];
@@ -34,9 +34,8 @@ export function resultOf({ invoke, completion }: Invocation): Operation {
 /** @throws HistoryError if the value is not a pair `[key, value]` */
 export function pairOf(operation: Operation): readonly [key: unknown, value: unknown] {
   const { value } = operation;
-  if (!Array.isArray(value) || value.length !== 2) throw invalidValue(operation, 'a pair [key, value]');
-  const [key, held] = value as [unknown, unknown];
-  return [key, held];
+  if (!isPair(value)) throw invalidValue(operation, 'a pair [key, value]');
+  return value;
 }
 
 /** @throws HistoryError if the value is not a pair of a key and a list of siblings */
@@ -57,16 +56,18 @@ export function microsOf(operation: Operation): readonly Micro[] {
 /** @throws HistoryError if the value is not an object */
 export function fieldsOf(operation: Operation, shape: string): Readonly<Record<string, unknown>> {
   const { value } = operation;
-  if (typeof value !== 'object' || value === null || Array.isArray(value)) throw invalidValue(operation, shape);
-  return value as Record<string, unknown>;
+  if (!isFields(value)) throw invalidValue(operation, shape);
+  return value;
+}
+
+/** The error for a problem with the value of an operation. */
+export function valueError({ index }: Operation, problem: string): HistoryError {
+  return new HistoryError(problem, { operation: index, field: 'value' });
 }
 
 /** The error for an operation whose value does not have the expected shape. */
-export function invalidValue({ f, index, value }: Operation, shape: string): HistoryError {
-  return new HistoryError(`invalid value ${show(value)} for "${f}"; expected ${shape}`, {
-    operation: index,
-    field: 'value',
-  });
+export function invalidValue(operation: Operation, shape: string): HistoryError {
+  return valueError(operation, `invalid value ${show(operation.value)} for "${operation.f}"; expected ${shape}`);
 }
 
 /**
@@ -95,7 +96,7 @@ export function readFields<const Shape extends Readonly<Record<string, FieldType
   operation: Operation,
   shape: Shape,
 ): Shaped<Shape> {
-  const { value, f, index } = operation;
+  const { value, f } = operation;
   if (hasShape(value, shape)) return value;
   const [name, type] =
     (isFields(value) && Object.entries(shape).find(([key, one]) => !isOfType(value[key], one))) || [];
@@ -103,7 +104,7 @@ export function readFields<const Shape extends Readonly<Record<string, FieldType
     name === undefined
       ? `expected { ${Object.keys(shape).join(', ')} }`
       : `field "${name}" ${typeof type === 'string' ? `must be of type ${type}` : 'is missing or malformed'}`;
-  throw new HistoryError(`invalid value ${show(value)} for "${f}": ${problem}`, { operation: index, field: 'value' });
+  throw valueError(operation, `invalid value ${show(value)} for "${f}": ${problem}`);
 }
 
 /** A type guard for an array of values of one type, or of objects of one shape. */

@@ -1,3 +1,4 @@
+import { doubled } from '../../../history/value-column.ts';
 import { type CrashedCounts, type Cursor, hasBit } from './configuration.ts';
 import type { Limit } from './problem.ts';
 import { bytesHeld, finishHash, mixHash } from './tables.ts';
@@ -311,11 +312,7 @@ export class ConfigurationStore {
   #append(cursor: Cursor, parent: number, row: number): number {
     const entry = this.#count++;
     const base = entry * this.#stride;
-    if (base + this.#stride > this.#arena.length) {
-      const arena = new Int32Array(this.#arena.length * 2);
-      arena.set(this.#arena);
-      this.#arena = arena;
-    }
+    if (base + this.#stride > this.#arena.length) this.#arena = doubled(this.#arena);
     const arena = this.#arena;
     arena[base + RANK] = cursor.rank;
     arena[base + STATE] = cursor.state;

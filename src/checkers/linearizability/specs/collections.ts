@@ -49,23 +49,31 @@ const withPriority: Shape = {
   },
 };
 
+/** What all collections share: one operation inserts an item, and another removes one. */
+function collection(insert: string, remove: string, argument: Shape): Omit<Spec<Items>, 'name' | 'step'> {
+  return {
+    operations: [insert, remove],
+    conditions,
+    takesNothing: [remove],
+    returnsNothing: [insert],
+    changesNothing: ({ f, result, known }) => known && result === null && f !== insert,
+    minCallsToFail: exceptFor(insert),
+    initial: [],
+    shapes: { [insert]: { argument } },
+    values: items,
+  };
+}
+
 /**
  * A FIFO queue: `enqueue item`; `dequeue` returns the oldest item, or `null` if the queue is empty; `drain` dequeues
  * all items.
  */
 export const fifoQueueSpec: Spec<Items> = {
   name: 'fifo-queue',
-  operations: ['enqueue', 'dequeue'],
-  conditions,
+  ...collection('enqueue', 'dequeue', item),
   takesNothing: ['dequeue', 'drain'],
-  returnsNothing: ['enqueue'],
   repeating: { drain: 'dequeue' },
-  changesNothing: foundNothing,
-  minCallsToFail: exceptFor(...INSERTIONS),
-  initial: [],
-  shapes: { enqueue: { argument: item } },
   initialStates: listAtFirst('a list of items, oldest first'),
-  values: items,
   fast: fromEmpty(checkFifoQueue),
   replay: replayQueue,
   step: (queue: Items, call: Call) => (call.f === 'enqueue' ? [[...queue, call.argument]] : take(queue, call, 0)),
@@ -74,16 +82,8 @@ export const fifoQueueSpec: Spec<Items> = {
 /** A stack (LIFO): `push item`; `pop` returns the newest item, or `null` if the stack is empty. */
 export const stackSpec: Spec<Items> = {
   name: 'stack',
-  operations: ['push', 'pop'],
-  conditions,
-  takesNothing: ['pop'],
-  returnsNothing: ['push'],
-  changesNothing: foundNothing,
-  minCallsToFail: exceptFor(...INSERTIONS),
-  initial: [],
-  shapes: { push: { argument: item } },
+  ...collection('push', 'pop', item),
   initialStates: listAtFirst('a list of items, newest last'),
-  values: items,
   fast: fromEmpty(checkStack),
   replay: replayStack,
   step: (state: Items, call: Call) =>
@@ -96,16 +96,8 @@ export const stackSpec: Spec<Items> = {
  */
 export const priorityQueueSpec: Spec<Items> = {
   name: 'priority-queue',
-  operations: ['insert', 'delete-min'],
-  conditions,
-  takesNothing: ['delete-min'],
-  returnsNothing: ['insert'],
-  changesNothing: foundNothing,
-  minCallsToFail: exceptFor(...INSERTIONS),
-  initial: [],
-  shapes: { insert: { argument: withPriority } },
+  ...collection('insert', 'delete-min', withPriority),
   initialStates: { expected: 'a list of items', from: sorted },
-  values: items,
   fast: fromEmpty(checkPriorityQueue),
   replay: replayPriorityQueue,
   step(state: Items, call: Call): readonly Items[] {
@@ -119,16 +111,8 @@ export const priorityQueueSpec: Spec<Items> = {
 /** An unordered bag: `add item`; `take` returns any item, or `null` if the bag is empty. */
 export const bagSpec: Spec<Items> = {
   name: 'bag',
-  operations: ['add', 'take'],
-  conditions,
-  takesNothing: ['take'],
-  returnsNothing: ['add'],
-  changesNothing: foundNothing,
-  minCallsToFail: exceptFor(...INSERTIONS),
-  initial: [],
-  shapes: { add: { argument: item } },
+  ...collection('add', 'take', item),
   initialStates: { expected: 'a list of items', from: sorted },
-  values: items,
   fast: fromEmpty(checkBag),
   replay: replayBag,
   step(state: Items, call: Call): readonly Items[] {
@@ -137,10 +121,6 @@ export const bagSpec: Spec<Items> = {
     return state.flatMap((_, position) => take(state, call, position));
   },
 };
-
-function foundNothing({ f, result, known }: Call): boolean {
-  return known && result === null && !INSERTIONS.has(f);
-}
 
 /** The state after a call took the item at `position`, if that matches the call's result. */
 function take(state: Items, { result, known }: Call, position: number): readonly Items[] {

@@ -1,5 +1,6 @@
 import { sameValue } from '../../../history/canonical.ts';
 import { stringifyJson } from '../../../history/json/exact-json.ts';
+import { isPair } from '../../../history/text/values.ts';
 import { isInteger } from '../../core/operations/integer.ts';
 import type { Shape } from '../../core/operations/signatures.ts';
 import { type Call, existence, type Spec } from '../spec.ts';
@@ -15,7 +16,6 @@ const ABSENT: Entry = [0, null];
  */
 const isVersion = (value: unknown): boolean =>
   (typeof value === 'string' && value !== '*' && value !== '0') || (isInteger(value) && value !== 0);
-const isPair = (value: unknown): value is Entry => Array.isArray(value) && value.length === 2;
 
 const stored: Shape = {
   expected: 'a pair [version, value] whose version is a string or an integer other than 0',

@@ -38,6 +38,7 @@ export const registerSpec: Spec = {
 
 /** A register with `cas [old, new]`, which replaces the value if it is `old`, and fails otherwise. */
 export const casRegisterSpec: Spec = {
+  ...registerSpec,
   name: 'cas-register',
   operations: ['read', 'write', 'cas'],
   conditions: {
@@ -54,16 +55,7 @@ export const casRegisterSpec: Spec = {
     },
   },
   shapes: { cas: { argument: asPair('a pair [old, new]') } },
-  readOnly: ['read'],
-  overwriting: ['write'],
   stateAfter: ({ f, argument }) => (f === 'cas' ? (argument as readonly unknown[])[1] : undefined),
-  takesNothing: ['read'],
-  returnsNothing: ['write', 'cas'],
-  minCallsToFail: exceptFor('write'),
-  initial: null,
-  fast: checkRegister,
-  values: registerValues,
-  step: stepRegister,
 };
 
 function stepRegister(state: unknown, { f, argument, result }: Call): readonly unknown[] {

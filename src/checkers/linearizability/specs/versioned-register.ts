@@ -1,5 +1,6 @@
 import { sameValue } from '../../../history/canonical.ts';
 import { stringifyJson } from '../../../history/json/exact-json.ts';
+import { isPair } from '../../../history/text/values.ts';
 import { add, type Integer, isInteger } from '../../core/operations/integer.ts';
 import type { Shape } from '../../core/operations/signatures.ts';
 import { checkVersionedRegister, unseenVersionOf, type Versioned } from '../fast/versioned-register.ts';
@@ -11,7 +12,6 @@ type Request = Pick<Call, 'f' | 'argument'>;
 const EMPTY: Versioned = { version: 0, value: null, floor: 0 };
 
 const isVersion = (value: unknown): value is Integer => isInteger(value) && value >= 0;
-const isPair = (value: unknown): value is Pair => Array.isArray(value) && value.length === 2;
 const isCondition = (value: unknown): boolean => value === null || isVersion(value);
 
 /** A value with its version. */

@@ -28,6 +28,6 @@ describe('G2 over predicates', () => {
     expect(() => checkPredicateG2(timeline(insert(0, 5, [1, null], 'ok')), 'repeatable-read')).toThrow(
       'g2 cannot check repeatable-read',
     );
-    expect(() => checkPredicateG2(timeline(insert(0, 5, [1, 2], 'ok')))).toThrow('invalid insertion');
+    expect(() => checkPredicateG2(timeline(insert(0, 5, [1, 2], 'ok')))).toThrow('expected [key, [id, null]]');
   });
 });

@@ -137,7 +137,7 @@ test('rejects an invalid core or graph', () => {
         .nemesis('wait-for', { tasks: [1] })
         .history(),
     ),
-  ).toThrow(/invalid wait-for graph/);
+  ).toThrow(/invalid value .* for "wait-for"/);
 });
 
 function stepsOf(verdict: Verdict): readonly string[] | undefined {

@@ -11,14 +11,14 @@ test('a history without a topology has no cluster', () => {
 test('rejects an invalid topology', () => {
   const history = new History([{ index: 0, time: 0, process: 'nemesis', type: 'info', f: 'topology', value: ['s1'] }]);
   expect(errorOf(() => Cluster.of(history))).toBe(
-    'HistoryError: operation 0, field "value": invalid topology [ \'s1\' ]; expected its servers and clients',
+    'HistoryError: operation 0, field "value": invalid value [ \'s1\' ] for "topology"; expected its servers and clients',
   );
 });
 
 test('rejects a fault whose targets are not servers', () => {
   const history = new Recording().start('crash', 1, { targets: 7 }).history();
   expect(errorOf(() => Cluster.of(history))).toMatch(
-    /^HistoryError: operation 1, field "value": invalid fault \{ fault: 1, targets: 7 \}; expected lists of servers/,
+    /^HistoryError: operation 1, field "value": invalid value \{ fault: 1, targets: 7 \} for "start-[\w-]+"; expected lists of servers/,
   );
 });
 

@@ -56,7 +56,7 @@ describe('an invalid value is reported with its location', () => {
     [
       new Recording().observe('s1', 'lease', { group: 'g' }),
       'lease-disjointness',
-      "operation 1: invalid lease { group: 'g' }; expected { group, ballot, from, until }",
+      `operation 1, field "value": invalid value { group: 'g' } for "lease"; expected { group, ballot, from, until }`,
     ],
     [
       new Recording().observe('s1', 'replica-state', { keys: { x: {} } }),
