@@ -32,7 +32,8 @@ async function runInShards(args: readonly string[], cwd: string): Promise<Finish
       cwd,
     });
   const finished = await Promise.all(shards.map(run));
-  for (const { code } of finished) expect(code).toBeLessThan(2);
+  // Four runs may be too few to exercise every guarantee. The merge has them all.
+  for (const { code } of finished) expect([0, 1, 2]).toContain(code);
   return runBuiltCli(['merge', '3', '1/campaign.jsonl', '2', '--out', 'whole', '--json'], { cwd });
 }
 

@@ -18,7 +18,7 @@ export interface WantedCode {
   readonly file: string | undefined;
   /** Names of systems and stores, or the path again. */
   readonly names: readonly string[];
-  /** Whether to load all reference systems even if one is named, since a scenario or a guarantee may be of another. */
+  /** Whether to load all reference systems even if one is named, as a scenario, guarantee or canary may be of another. */
   readonly needsAll?: boolean;
 }
 

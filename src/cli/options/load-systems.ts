@@ -72,7 +72,7 @@ export function createLoader(typed: TypedFlags, code: NamedCode): LoadCatalog {
             ...code,
             file: changes.file ?? file,
             names: [...code.names, ...store],
-            needsAll: (typed.scenario ?? typed.guarantee) !== undefined,
+            needsAll: (typed.scenario ?? typed.guarantee ?? typed.canary) !== undefined,
           });
     const key = JSON.stringify(modules);
     const catalog = catalogs.get(key) ?? (await (await import('../../services/load-catalog.ts')).loadCatalog(modules));
