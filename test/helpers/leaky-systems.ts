@@ -21,7 +21,7 @@ function leaky(name: string, leak: (host: Host<Message>, seed: string) => void):
     name,
     build(simulation, plan) {
       REGISTER.build(simulation, plan);
-      const seed = String(plan.operations.map(({ thinkMicros }) => thinkMicros)[0]);
+      const seed = plan.operations.map(({ thinkMicros }) => thinkMicros).join();
       simulation.addNode('leak', PLACE, 'client', (host) => ({
         start: () =>
           void host.spawn(
