@@ -23,6 +23,8 @@ const KIND_COUNTS = { alone: [1, 1, 2, 2, 3, 5, 8], ambushed: [0, 0, 0, 0, 0, 1,
 /** Without an ambush: how much more often a kind is drawn than a rare one. Other common kinds count twice. */
 const WEIGHTS: Partial<Record<FaultKind, number>> = { partition: 10, crash: 4, 'power-loss': 6, pause: 4 };
 const CUSTOM_WEIGHT = 10;
+/** A run loses few disks, and recovering from that matters most beside other faults. So it is added to these runs. */
+const DISK_LOSS_PERCENT = 20;
 const RHYTHMS: readonly Omit<KindStyle, 'scopes'>[] = [
   { gapMicros: 1_000_000 },
   { gapMicros: 1_500_000 },
@@ -80,7 +82,8 @@ function drawKinds(random: Random, { kinds, rareKinds }: Preset, field: FaultFie
     .map((kind): Share<FaultKind> => [weightOf(kind), () => kind]);
   const count = shares.length === 0 ? 0 : random.pick(KIND_COUNTS[field.isAmbushed === true ? 'ambushed' : 'alone']);
   const upgrade = kinds.filter((kind) => kind === 'rolling-upgrade' && field.upgrade !== undefined);
-  return [...new Set([...Array.from({ length: count }, () => mix(random, shares)), ...upgrade])];
+  const diskLoss = kinds.filter((kind) => kind === 'disk-loss' && random.stream(kind).percent(DISK_LOSS_PERCENT));
+  return [...new Set([...Array.from({ length: count }, () => mix(random, shares)), ...upgrade, ...diskLoss])];
 }
 
 function drawKind(random: Random, kind: FaultKind, firstId: number, preset: Preset, field: FaultField): Fault[] {

@@ -227,6 +227,17 @@ test('periods with only reads last for a second or more', () => {
   expect(longestGap('read')).toBeLessThan(SECOND);
 });
 
+test('a lost disk combines with ambushes, unless the fault model keeps other faults away from it', () => {
+  const withBoth = (settleMicros: number) => {
+    const system = storeWith({ faultModel: { faults: ['crash', 'disk-loss'], disksLost: 1, settleMicros } });
+    return seedsUpTo(200)
+      .map((seed) => drawPlan(system, { seed, preset: 'everything', operations: 1 }))
+      .filter(({ ambush, faults }) => ambush && faults.some(({ kind }) => kind === 'disk-loss')).length;
+  };
+  expect(withBoth(0)).toBeGreaterThanOrEqual(10);
+  expect(withBoth(SECOND)).toBe(0);
+});
+
 describe('endings', () => {
   test('only an outage of minutes shows replication that gives up after 30 s', () => {
     const guarantees = [convergence()];
