@@ -14,6 +14,8 @@ const SEEDS = 60;
 const DEAD_NODE_SEEDS = 12;
 /** These guarantees need a fault that outlasts a failover or a lease, and `everything` has mostly short ones. */
 const OF_LASTING_FAULTS = ['majority-serves', 'dependencies-suffice', 'minority-refuses'];
+/** These need one fault among many, such as the loss of a whole region, so a tenth of the runs is enough. */
+const OF_ONE_FAULT = ['timely-evacuation', 'regional-refusal', 'consistent-prefix'];
 /** The small sample can fall below a third by chance; then this one decides. */
 const MANY_SEEDS = 300;
 /** Any change to a model changes all of its runs, and a rare mark may then need many more seeds. */
@@ -28,11 +30,10 @@ const UNREAD: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   },
   kafka: fieldsOf(['process', 'send', 'txn'], 'resentAfterUnknownOutcomeAt[]', 'only explains a duplicate in reports'),
   schemaless: fieldsOf(
-    ['find-cells', 'read-latest', 'read-row'],
+    ['find-cells', 'read-latest', 'read-row', 'write-cell'],
     'isDegraded',
     'matters only on a minority side or during a lasting fault, which few runs have',
   ),
-  dynamodb: fieldsOf(['append', 'delete'], 'attempts', 'only excuses throttling, which few runs depend on'),
 };
 
 function fieldsOf(operations: readonly string[], field: string, reason: string): Readonly<Record<string, string>> {
@@ -49,12 +50,11 @@ describe.each(SYSTEMS)('$name under everything', ({ name: system, claim }) => {
     return () => void (runs = []);
   });
 
-  test('exercises each guarantee in at least a third of the runs, or of those with a dead node', () => {
+  test('exercises each guarantee in enough of the runs, or of those with a dead node', () => {
     const isCommon = (name: string, results: readonly RunResult[]): boolean => {
       const verdicts = results.flatMap(({ claimResult }) => claimResult.guarantees);
-      return (
-        3 * verdicts.filter((one) => one.name === name && one.verdict.verdict === 'holds').length >= results.length
-      );
+      const held = verdicts.filter((one) => one.name === name && one.verdict.verdict === 'holds');
+      return held.length >= results.length / (OF_ONE_FAULT.includes(name) ? 10 : 3);
     };
     const results = runs.map(({ result }) => result);
     let rare = claim.guarantees.map(({ name }) => name).filter((name) => !isCommon(name, results));
