@@ -44,5 +44,5 @@ test('every report of a violation names the substitute, and advises the real ser
   const shrunk = await outputOf('shrink', caseFile, '--max-runs', '1', '--workers', '1');
   expect(shrunk).toMatch(advice);
   const page = readFileSync(resolve(cwd, /^report: (.*)/m.exec(shrunk)![1]!), 'utf8');
-  expect(/<header>.*?<\/header>/s.exec(page)?.[0]).toMatch(advice);
+  expect(/<div class="opening">.*?<dl class="card">/s.exec(page)?.[0]).toMatch(advice);
 });
