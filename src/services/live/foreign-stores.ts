@@ -28,6 +28,8 @@ const STORE_ADDRESS = new RegExp(
  */
 const ROUTING_VARIABLE = /^((https?|all)_proxy|port)$/i;
 
+const MOUNT_TRIES = 3;
+
 const ENV_LINE = /^[ \t]*(?:export +)?(\w+) *= *["']?([^\s"'#].*)/gm;
 
 /** Removes the variables that locate a store, so that neither commands nor hooks inherit them. */
@@ -50,11 +52,18 @@ export function listStoreSockets(): readonly string[] {
 
 /** Covers sockets within this mount namespace. A network namespace alone does not keep a program from their paths. */
 export async function hideSockets(paths: readonly string[]): Promise<void> {
-  for (const path of paths)
-    await runProgram(['mount', '--bind', '/dev/null', path]).catch((error: unknown) => {
-      // Its server may have ended meanwhile, or its folder may be closed to this user.
-      if (existsSync(path)) throw error;
-    });
+  for (const path of paths) await hideSocket(path, MOUNT_TRIES);
+}
+
+/** The socket's server may end or restart at any moment, and its folder may be closed to this user. */
+async function hideSocket(path: string, tries: number): Promise<void> {
+  try {
+    await runProgram(['mount', '--bind', '/dev/null', path]);
+  } catch (error) {
+    if (!existsSync(path)) return;
+    if (tries === 1) throw error;
+    await hideSocket(path, tries - 1);
+  }
 }
 
 /** Describes a store that listens on its default port, where a program may look for it without being told to. */
