@@ -16,6 +16,8 @@ const WORKFLOWS: Readonly<Record<string, WorkflowCode>> = { trip, pass };
 const DRIVERS = ['ann', 'bo', 'cy'] as const;
 const SEARCH_STEPS = 3;
 const SEARCH_STEP_MICROS = 20_000;
+/** A healthy provider ignores some look-ups, and after an outage the activity's next attempt is many seconds away. */
+const LOOK_UP_TRIES = 3;
 
 /** A machine that runs workflow code and activities. It has no state: each decision replays the whole history. */
 export class Worker extends Component<{ host: Host<CadenceMessage>; hosts: readonly string[] }> implements Program {
@@ -103,8 +105,11 @@ export class Worker extends Component<{ host: Host<CadenceMessage>; hosts: reado
     if (answer === undefined || answer === 'paid' || answer === 'no funds') return answer;
     // The response is unrecognized. The provider's ledger shows whether money was moved.
     this.host.reachable('cadence: the provider returned an unrecognized response');
-    const isPaid = yield* this.host.call(PROVIDER, { kind: 'look-up-charge', token }, PROVIDER_TRY_MICROS);
-    return isPaid === undefined ? undefined : isPaid ? 'paid' : 'no funds';
+    for (let i = 0; i < LOOK_UP_TRIES; i++) {
+      const isPaid = yield* this.host.call(PROVIDER, { kind: 'look-up-charge', token }, PROVIDER_TRY_MICROS);
+      if (isPaid !== undefined) return isPaid ? 'paid' : 'no funds';
+    }
+    return undefined;
   }
 
   *#sendResult(message: WorkerMessage): Task<void> {

@@ -11,7 +11,7 @@ export interface ReplicaEnvironment {
   readonly members: readonly string[];
   /** The routes to the leaders of other groups. */
   readonly detours: Detours<GroupRequest>;
-  /** Reports that other groups have accepted or refused a share of a transaction, as divided by `groupOf`. */
+  /** Reports whether a request that was routed by `groupOf` or `heirOf` was accepted. */
   noteRouting(isAccepted: boolean): void;
   /**
    * A tablet is split automatically when it holds more than this many versions. If unset, only an administrator splits

@@ -171,6 +171,7 @@ export class Resharder extends Component<{ manager: Leader; coordinator: Coordin
         host.reachable('spanner: tablets merged');
         return reply;
       }
+      environment.noteRouting(false);
       yield* host.sleep(HANDOVER_PAUSE_MICROS);
     }
     return { status: 'not-leading', leader: null };

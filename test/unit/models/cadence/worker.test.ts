@@ -18,10 +18,12 @@ const CHARGE: TaskOffer = {
 };
 
 test.each([
-  [true, 'paid'],
-  [false, 'no funds'],
-])('after an unrecognized response, a worker checks the ledger: %s there means "%s"', (isInLedger, result) => {
+  [[true], 'paid'],
+  [[false], 'no funds'],
+  [[undefined, undefined, true], 'paid'],
+])('after an unrecognized response, a worker checks the ledger: the answers %j mean "%s"', (answers, result) => {
   const offers = [CHARGE];
+  let lookUps = 0;
   const completions: Message[] = [];
   const start = (host: Host<Message>): void => {
     if (host.name === 'worker') new Worker({ host, hosts: ['history'] }).start();
@@ -30,7 +32,8 @@ test.each([
     const { message } = request;
     if (message.kind === 'poll-task' && offers.length > 0) request.reply(offers.pop());
     if (message.kind === 'charge') request.reply('charge was closed');
-    if (message.kind === 'look-up-charge') request.reply(isInLedger);
+    const isInLedger = message.kind === 'look-up-charge' ? answers[lookUps++] : undefined;
+    if (isInLedger !== undefined) request.reply(isInLedger);
     if (message.kind !== 'complete-activity') return;
     completions.push(message);
     request.reply({ status: 'done' });
