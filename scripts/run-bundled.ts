@@ -1,5 +1,5 @@
 // Runs a benchmark or a soak test: `npm run bench -- NAME`, `npm run soak -- NAME`. It is bundled first, as the product
-// is. tsx would rename every inner function at each call, which doubles some times, and cannot load threads on Node 20.
+// is. tsx would rename every inner function at each call, which doubles some times.
 import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';

@@ -26,10 +26,6 @@ jobs:
       steps: ${{ steps.list.outputs.steps }}
     steps:
       - uses: actions/checkout@v4
-      # The list has a step for each version of Node but this one.
-      - uses: actions/setup-node@v4
-        with:
-          node-version: '20.19'
       - id: list
         run: echo "steps=$(.ci/run ${{ env.MODE }} --list | jq --raw-input --null-input --compact-output '[inputs]')" >> "$GITHUB_OUTPUT"
 
@@ -46,8 +42,7 @@ jobs:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4
         with:
-          # The oldest supported version. The steps node-22 and node-24 install their own.
-          node-version: '20.19'
+          node-version: '26'
           cache: npm
       - name: Allow the user namespaces in which real stores run
         run: sudo sysctl --write kernel.apparmor_restrict_unprivileged_userns=0
@@ -71,11 +66,11 @@ jobs:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4
         with:
-          node-version: '24'
+          node-version: '26'
           cache: npm
       - uses: actions/setup-python@v5
         with:
-          python-version: '3.12'
+          python-version: '3.15'
       - run: brew install postgresql@17 redis
       - run: pip install -r examples/flask/requirements.txt -r examples/fastapi/requirements.txt
       - run: npm ci

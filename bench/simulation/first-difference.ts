@@ -9,7 +9,6 @@ import { join, resolve } from 'node:path';
 import { LISTED_BUGS, mutantOf, titleOf } from '../../scripts/mutation/listed-bugs.ts';
 import type { Explanation } from '../../src/search/explain/explanation.ts';
 import { functionAt } from '../../src/search/explain/source-code.ts';
-import { groupBy } from '../../src/support/group-by.ts';
 import { runCapcheck } from '../support/run-capcheck.ts';
 
 const COUNT = Number(process.argv[2] ?? 20);
@@ -34,7 +33,7 @@ const hashOf = (text: string): string => createHash('sha1').update(text).digest(
 const pool = LISTED_BUGS.filter((bug) => 'file' in bug)
   .filter((bug) => rates.get(titleOf(bug))! >= MIN_RATE)
   .sort((a, b) => (hashOf(a.bug) < hashOf(b.bug) ? -1 : 1));
-const bySystem = groupBy(pool, ({ system }) => system);
+const bySystem = Map.groupBy(pool, ({ system }) => system);
 const bugs = pool.filter((bug) => bySystem.get(bug.system)!.indexOf(bug) < MAX_PER_SYSTEM).slice(0, COUNT);
 
 const folder = mkdtempSync(join(tmpdir(), 'capcheck-bench-'));

@@ -1,3 +1,3 @@
 module hits
 
-go 1.22
+go 1.27

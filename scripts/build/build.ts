@@ -63,7 +63,7 @@ async function bundle(): Promise<readonly Output[]> {
     ...common,
     entryPoints: standalone.map(sourceOf),
     bundle: true,
-    target: 'node20',
+    target: 'node26',
   });
   const commonJs = { format: 'cjs', outExtension: { '.js': '.cjs' } } as const;
   const preload = await build({
@@ -82,7 +82,7 @@ async function bundle(): Promise<readonly Output[]> {
     // The command and the library share their modules, since a system of `--module` uses both.
     splitting: true,
     chunkNames: 'chunks/[name]-[hash]',
-    target: 'node20',
+    target: 'node26',
     // Other libraries are bundled, since Node takes longer to find and link their many files than to run them.
     external: Object.keys({ ...manifest.dependencies, ...manifest.peerDependencies }),
     mainFields: ['module', 'main'],
@@ -110,7 +110,7 @@ async function bundle(): Promise<readonly Output[]> {
     plugins: [VALIDATORS],
     bundle: true,
     minify: true,
-    target: 'node20',
+    target: 'node26',
   });
   const builds = [separate, preload, shared, client, validators];
   const notices = noticesOf(ROOT, [...libraries, ...builds.map(({ metafile }) => metafile)]);

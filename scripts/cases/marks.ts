@@ -4,7 +4,6 @@
 import { writeFileSync } from 'node:fs';
 import { countMarks } from '../../src/search/campaign/mark-counts.ts';
 import { median } from '../../src/search/recall/recall.ts';
-import { groupBy } from '../../src/support/group-by.ts';
 import { measureVariety, type Variety } from './variety.ts';
 import { drawPlan, simulate, SYSTEMS } from '../../test/helpers/bundled.ts';
 
@@ -19,7 +18,7 @@ for (const { name: system } of SYSTEMS) {
   for (const { name, runs: inRuns, times } of counts)
     console.log(`${system}  ${name}: ${times === 0 ? 'NEVER' : `${times} times in ${inRuns} of ${runs.length} runs`}`);
   const maxima = runs.flatMap((run) => Object.entries(run.maxima));
-  for (const [name, entries] of groupBy(maxima, ([one]) => one)) {
+  for (const [name, entries] of Map.groupBy(maxima, ([one]) => one)) {
     const values = entries.map(([, value]) => value);
     console.log(`${system}  max ${name}: ${Math.max(...values)}, median of ${values.length} runs ${median(values)}`);
   }

@@ -11,7 +11,6 @@ import { FAULTS } from '../../src/nemesis/faults/catalogue.ts';
 import { PARTITION_SHAPES } from '../../src/nemesis/partition-shapes.ts';
 import { SCOPES } from '../../src/nemesis/targets.ts';
 import { LIMITS } from '../../src/services/definition/limits.ts';
-import { groupBy } from '../../src/support/group-by.ts';
 import { modelReference } from './model-reference.ts';
 import { RECORDED_HISTORIES } from './recorded-histories.ts';
 import { REFERENCE_TABLES, withTables } from './reference-tables.ts';
@@ -61,7 +60,7 @@ interface CaseSchema {
 async function generateCaseSchema(): Promise<string> {
   const path = 'histories/schema/case.schema.json';
   const schema = JSON.parse(await readFile(locationOf(path), 'utf8')) as CaseSchema;
-  const kindsByFields = groupBy(FAULTS, ({ fields }) => JSON.stringify(fields));
+  const kindsByFields = Map.groupBy(FAULTS, ({ fields }) => JSON.stringify(fields));
   schema.definitions.shape = { enum: PARTITION_SHAPES };
   schema.definitions.builtInFault.oneOf = [...kindsByFields].map(([fields, faults]) =>
     faultSchema(
@@ -113,7 +112,7 @@ async function generateLimits(): Promise<string> {
   const path = 'docs/reference/limits.md';
   const [introduction] = (await readFile(locationOf(path), 'utf8')).split(/^## /m);
   const sections = Object.entries(LIMITS).map(([heading, limits]) => {
-    const rows = [...groupBy(Object.values(limits), ({ difference }) => difference)].map(
+    const rows = [...Map.groupBy(Object.values(limits), ({ difference }) => difference)].map(
       ([difference, group]) => `| ${group.map(({ feature }) => feature).join('; ')} | ${difference} |`,
     );
     return [`## ${heading}\n`, '| a host uses | in the simulation |', '| --- | --- |', ...rows].join('\n');

@@ -2,7 +2,6 @@
 import { readFileSync } from 'node:fs';
 import { STORE_NAMES } from '../../src/services/stores/catalogue.ts';
 import { filesBelow } from '../../src/support/files-below.ts';
-import { groupBy } from '../../src/support/group-by.ts';
 
 const DECLARATION = /^export (?:abstract |async )*(?:function\*?|class|const|let|interface|type) (\w+)/gm;
 /** No other folder imports a model's names. The exports of a test file are the names of its variants. */
@@ -22,7 +21,7 @@ const exported = filesBelow('src')
     [...readFileSync(`src/${file}`, 'utf8').matchAll(DECLARATION)].map(([, name]) => ({ name: name!, file })),
   );
 
-for (const [name, places] of groupBy(exported, (one) => one.name)) {
+for (const [name, places] of Map.groupBy(exported, (one) => one.name)) {
   const files = [...new Set(places.map(({ file }) => file))];
   if (files.length === 1 || PUBLISHED.has(name) || areInDifferentStores(files)) continue;
   console.error(`${name} is exported by ${files.map((file) => `src/${file}`).join(' and ')}; rename one.`);

@@ -1,7 +1,6 @@
 // Removes each safeguard of listed-bugs/safeguards.ts in turn, and prints whether `capcheck run SYSTEM` would notice.
 // A removal is tried only on the runs in which the correct system hits the safeguard's mark, until the first detection.
 // Run: npx tsx scripts/mutation/try-safeguards.ts [part of a system or a bug …]
-import { groupBy } from '../../src/support/group-by.ts';
 import { defaultRuns } from '../../test/helpers/default-runs.ts';
 import { mutantOf, titleOf } from './listed-bugs.ts';
 import { type Safeguard, SAFEGUARDS } from './listed-bugs/safeguards.ts';
@@ -35,7 +34,7 @@ function findDetection(safeguard: Safeguard, jobs: readonly Job[]): Promise<stri
 const parts = process.argv.slice(2);
 const selected = SAFEGUARDS.filter((one) => parts.length === 0 || parts.some((part) => titleOf(one).includes(part)));
 console.log('| removal | set | runs with the mark | first detected by |\n| --- | --- | --: | --- |');
-for (const [system, safeguards] of groupBy(selected, (safeguard) => safeguard.system)) {
+for (const [system, safeguards] of Map.groupBy(selected, (safeguard) => safeguard.system)) {
   const correct = await runCorrect(system);
   for (const safeguard of safeguards) {
     const jobs = [...correct].filter(([, { coverage }]) => (coverage?.[safeguard.mark] ?? 0) > 0).map(([job]) => job);

@@ -101,8 +101,8 @@ function assertSameText(path: string, actual: string, expected: string): void {
 
 const folder = mkdtempSync(join(tmpdir(), 'capcheck-outsider-'));
 try {
-  const insider = new Project(join(folder, 'insider'), {}, []);
-  const outsider = new Project(join(folder, 'outsider'), {}, []);
+  const insider = new Project(join(folder, 'insider'), {});
+  const outsider = new Project(join(folder, 'outsider'), {});
   outsider.run('npm', ['pack', '--ignore-scripts', ROOT]);
   outsider.run('npm', ['install', `./capcheck-${readManifest().version}.tgz`]);
   for (const system of Object.keys(VARIANTS))

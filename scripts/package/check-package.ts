@@ -4,7 +4,7 @@
 import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { packageFile, readManifest } from '../../src/support/package-files.ts';
@@ -20,10 +20,8 @@ import {
   useService,
 } from './uses.ts';
 
-const NODE_PACKAGE = `node-${process.platform}-${process.arch}`;
-
 /** These are not development dependencies, which every `npm ci` would install. */
-const TOOLS = { '@arethetypeswrong/cli': '0.18.5', publint: '0.3.25', pnpm: '10.34.10', [NODE_PACKAGE]: '24.24.0' };
+const TOOLS = { '@arethetypeswrong/cli': '0.18.6', publint: '0.3.25', pnpm: '10.34.10' };
 
 /** pnpm also warns about a slow or failed request, which is unrelated to the package. */
 const WARNING = /warn(?!\s+(?:Request took|Tarball download|GET ))|unmet|ignored build/i;
@@ -32,38 +30,30 @@ type Use = (project: Project) => void | Promise<void>;
 
 interface Setup {
   readonly peers: Readonly<Record<string, string>>;
-  /** The package managers that run on Node 24, with their projects. Others use the Node of this script. */
-  readonly onNode24: readonly Manager[];
   readonly npm: readonly Use[];
   readonly pnpm: readonly Use[];
 }
-
-type Manager = 'npm' | 'pnpm';
 
 /** Both package managers install each setup; to save time, they divide its uses between them. */
 const SETUPS: readonly Setup[] = [
   {
     peers: {},
-    onNode24: ['pnpm'],
     npm: [useRunner],
     pnpm: [useLibrary, useCommand, useService, useDeterminism('1..1')],
   },
-  { peers: {}, onNode24: ['pnpm'], npm: [useLibrary, useCommand], pnpm: [useDeterminism('2..3')] },
+  { peers: {}, npm: [useLibrary, useCommand], pnpm: [useDeterminism('2..3')] },
   {
     peers: { vitest: '3.2.0', ioredis: '5.4.1', bullmq: '5.50.0' },
-    onNode24: [],
     npm: [useMatchers],
     pnpm: [useQueue],
   },
   {
     peers: { vitest: '4.1.12', ioredis: '5.11.1', bullmq: '6.0.0' },
-    onNode24: [],
     npm: [useQueue],
     pnpm: [useMatchers],
   },
   {
-    peers: { vitest: '5.1.2', ioredis: '6.2.0', bullmq: '6.9.0' },
-    onNode24: ['npm', 'pnpm'],
+    peers: { vitest: '5.1.2', ioredis: '6.2.0', bullmq: '6.9.14' },
     npm: [useMatchers, useEmbeddedRedis],
     pnpm: [useQueue],
   },
@@ -72,7 +62,7 @@ const SETUPS: readonly Setup[] = [
 const { values } = parseArgs({ options: { 'all-peers': { type: 'boolean' } } });
 const folder = mkdtempSync(join(tmpdir(), 'capcheck-package-'));
 try {
-  const tools = new Project(join(folder, 'tools'), TOOLS, []);
+  const tools = new Project(join(folder, 'tools'), TOOLS);
   tools.run('npm', ['install', '--no-bin-links']);
   const tool = (path: string): string => join(tools.folder, 'node_modules', path);
 
@@ -84,8 +74,7 @@ try {
 
   for (const [index, setup] of (values['all-peers'] === true ? SETUPS : SETUPS.slice(0, 1)).entries()) {
     for (const manager of ['npm', 'pnpm'] as const) {
-      const node = setup.onNode24.includes(manager) ? tool(`${NODE_PACKAGE}/bin/node`) : process.execPath;
-      const project = new Project(join(folder, `${manager}-${index}`), setup.peers, [dirname(node)]);
+      const project = new Project(join(folder, `${manager}-${index}`), setup.peers);
       const install = (...args: readonly string[]): string =>
         manager === 'npm' ? project.run('npm', args) : project.run('node', [tool('pnpm/bin/pnpm.cjs'), ...args]);
       // The peers come first, since their own warnings do not count.
@@ -93,10 +82,7 @@ try {
       assert.doesNotMatch(install('add', '--save-dev', tarball), WARNING);
       for (const use of setup[manager]) await use(project);
       const peers = Object.entries(setup.peers).map((peer) => peer.join(' '));
-      const version = project.run('node', ['--version']).trim();
-      console.log(
-        `ok: ${[manager, `Node ${version}`, ...peers].join(', ')}: ${setup[manager].map(({ name }) => name).join(', ')}`,
-      );
+      console.log(`ok: ${[manager, ...peers].join(', ')}: ${setup[manager].map(({ name }) => name).join(', ')}`);
     }
   }
 } finally {

@@ -18,7 +18,7 @@ const NEEDED = [
 
 /** Copies what the build needs, and the `extra` paths, into a new subfolder. The copy shares our dependencies. */
 export function copyCheckout(parent: string, extra: readonly string[] = []): Project {
-  const copy = new Project(join(parent, 'copy'), {}, []);
+  const copy = new Project(join(parent, 'copy'), {});
   for (const path of [...NEEDED, ...extra]) cpSync(join(ROOT, path), join(copy.folder, path), { recursive: true });
   symlinkSync(join(ROOT, 'node_modules'), join(copy.folder, 'node_modules'));
   return copy;

@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
-import { delimiter, join } from 'node:path';
+import { join } from 'node:path';
 
 const TIMEOUT_MILLIS = 300_000;
 
@@ -9,10 +9,9 @@ export class Project {
   readonly folder: string;
   readonly env: NodeJS.ProcessEnv;
 
-  /** @param paths folders that are put in front of `PATH` */
-  constructor(folder: string, dependencies: Readonly<Record<string, string>>, paths: readonly string[]) {
+  constructor(folder: string, dependencies: Readonly<Record<string, string>>) {
     this.folder = folder;
-    this.env = { ...process.env, NO_COLOR: '1', PATH: [...paths, process.env['PATH']].join(delimiter) };
+    this.env = { ...process.env, NO_COLOR: '1' };
     // Both package managers warn about install scripts. These belong to vitest and bullmq, and are not needed.
     const scripts = ['esbuild', 'msgpackr-extract'];
     const manifest = {

@@ -46,7 +46,7 @@ assert(Math.max(...mebibytes) <= MAX_GROWTH * Math.max(...early), 'memory grows'
 
 for (const name of names) {
   const { system, run } = await load(`examples/${name}/${name}.ts`);
-  let failure;
+  let failure: { plan: Capcheck.Plan; signature: Capcheck.Signature } | undefined;
   for (let seed = 1; seed <= 100 && failure === undefined; seed++) {
     const checked = run(seed);
     const signature = capcheck.signatureOf(checked.result.claimResult, system, null);

@@ -1,4 +1,3 @@
-import { groupBy } from '../support/group-by.ts';
 import { compareCanonically, isPlainObject } from './canonical.ts';
 import { type Instant, isNearStart, nanosBetween, TimeParser, type TimeUnit } from './clock.ts';
 import { errorName, errorNames } from './error-names.ts';
@@ -361,7 +360,7 @@ function orderEvents(events: readonly TimedEvent[], isClientIrrelevant: boolean)
     return { ...event, invocation: isNote ? undefined : invocation };
   });
   paired.sort((a, b) => byTime(a, b) || byTime(a.invocation ?? a, b.invocation ?? b));
-  const instants = [...groupBy(paired, ({ at }) => at).values()];
+  const instants = [...Map.groupBy(paired, ({ at }) => at).values()];
   const ordered = instants.flatMap((tied) => (tied.length === 1 ? tied : callsFirst(tied, isClientIrrelevant)));
   return isClientIrrelevant ? onFreeProcesses(ordered) : ordered;
 }
@@ -382,7 +381,7 @@ function isCall({ record }: TimedEvent): boolean {
  * first of these clients (by name) keeps its order, and the other clients' operations overlap.
  */
 function callsFirst(tied: readonly PairedEvent[], mayOverlap: boolean): readonly PairedEvent[] {
-  const clients = [...groupBy(tied, ({ record }) => record['process']).values()];
+  const clients = [...Map.groupBy(tied, ({ record }) => record['process']).values()];
   const turns = clients.map((own) => {
     const firstReturn = own.findIndex((event) => !isCall(event));
     return firstReturn < 0 ? [] : own.slice(firstReturn, own.findLastIndex(isCall) + 1);

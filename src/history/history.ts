@@ -1,4 +1,3 @@
-import { groupBy } from '../support/group-by.ts';
 import { sameValue } from './canonical.ts';
 import { HistoryError, show } from './history-error.ts';
 import type { Operation, Process } from './operation.generated.ts';
@@ -81,7 +80,7 @@ function hasRecordedTimes({ operations }: History): boolean {
 
 function observationsByName({ operations }: History): ReadonlyMap<string, readonly Operation[]> {
   const observations = operations.filter(({ process }) => typeof process === 'string' && process !== 'nemesis');
-  return groupBy(observations, ({ f }) => f);
+  return Map.groupBy(observations, ({ f }) => f);
 }
 
 function nemesisOperations({ operations }: History): readonly Operation[] {

@@ -1,5 +1,4 @@
 // Links the entries of a history by the ids and names in their values. A link is a guess, so no verdict may depend on it.
-import { groupBy } from '../support/group-by.ts';
 import { declarationsOf } from './declarations.ts';
 import type { History, Invocation } from './history.ts';
 import { isFields } from './text/values.ts';
@@ -33,7 +32,7 @@ export class Mentions<Item> {
 
   constructor(items: readonly Item[], valueOf: (item: Item) => unknown) {
     const all = items.flatMap((item) => scalarsOf(valueOf(item)).map((scalar) => ({ ...scalar, item })));
-    this.#byText = groupBy(all, ({ text }) => text);
+    this.#byText = Map.groupBy(all, ({ text }) => text);
   }
 
   /** The items that mention a scalar, in order. Numbers often match by chance, so field names must match too. */

@@ -1,4 +1,3 @@
-import { getOrInsert } from '../support/get-or-insert.ts';
 import { utf8Of } from './bytes.ts';
 import type { RecordSink } from './format.ts';
 import { HistoryError } from './history-error.ts';
@@ -52,8 +51,8 @@ export async function readPlume(chunks: AsyncIterable<Uint8Array>, sink: RecordS
 
   function transactionOf(session: Integer, number: Integer): LoggedTransaction {
     if (number === -1) return log.add(Number(session), line, false);
-    const known = getOrInsert(sessions, session, () => new Map());
-    return getOrInsert(known, number, () => log.add(Number(session), line, true));
+    const known = sessions.getOrInsertComputed(session, () => new Map());
+    return known.getOrInsertComputed(number, () => log.add(Number(session), line, true));
   }
 }
 

@@ -1,4 +1,3 @@
-import { groupBy } from '../support/group-by.ts';
 import type { Topology } from '../simulation/topology.ts';
 import type { Random } from '../workloads/random.ts';
 import { definitionOf, type Fault } from './faults/catalogue.ts';
@@ -10,7 +9,7 @@ const STAYING = 1_000_000;
 
 /** Picks a random majority of each quorum's voters that contains `include`, and adds all non-voters. */
 export function drawMajority(random: Random, { servers }: Topology, include: string | undefined): readonly string[] {
-  const quorums = groupBy(
+  const quorums = Map.groupBy(
     servers.filter(({ votes }) => votes),
     ({ quorum }) => quorum,
   );

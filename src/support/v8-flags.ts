@@ -8,6 +8,4 @@ export function tuneV8(): void {
   setFlagsFromString('--no-parallel-scavenge');
   // By default, the optimizer takes 40 % of a command that lasts a few seconds.
   setFlagsFromString('--max-inlined-bytecode-size-cumulative=200');
-  // Later versions of V8 have other tiers and flags.
-  if (process.versions.node.startsWith('20.')) setFlagsFromString('--interrupt-budget=400000 --no-turbo-loop-peeling');
 }

@@ -1,5 +1,5 @@
 import { mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
-import { dirname, resolve } from 'node:path';
+import { dirname } from 'node:path';
 
 /** Descriptions of write failures, by system error code. */
 const CAUSES: Readonly<Record<string, string>> = {
@@ -42,12 +42,9 @@ export function causeOfFailure(error: unknown): string | undefined {
   return CAUSES[(error as NodeJS.ErrnoException | undefined)?.code ?? ''];
 }
 
-/**
- * Creates the folder of a file if it is missing. The path must be absolute: with a relative one, Node 20 never returns
- * if the working directory has been deleted.
- */
+/** Creates the folder of a file if it is missing. */
 export function makeFolderFor(path: string): void {
-  mkdirSync(dirname(resolve(path)), { recursive: true });
+  mkdirSync(dirname(path), { recursive: true });
 }
 
 /**

@@ -5,7 +5,6 @@ import type { TransactionKind } from '../../src/checkers/isolation/transactions.
 import { History } from '../../src/history/history.ts';
 import type { Operation } from '../../src/history/operation.generated.ts';
 import { readHistory } from '../../src/history/read.ts';
-import { groupBy } from '../../src/support/group-by.ts';
 import { findCorpus, readLines } from '../helpers/corpora.ts';
 import {
   isG0OfUnknownOutcome,
@@ -68,8 +67,8 @@ function compare(
 
 /** One line for each reason, with the number of databases in which each difference occurs. */
 function summarize(differences: readonly (Difference & { readonly database: string })[]): string[] {
-  return [...groupBy(differences, (one) => one.reason!)].map(([why, group]) => {
-    const counts = [...groupBy(group, ({ name }) => name)].map(
+  return [...Map.groupBy(differences, (one) => one.reason!)].map(([why, group]) => {
+    const counts = [...Map.groupBy(group, ({ name }) => name)].map(
       ([name, found]) => `\`${name}\` (${new Set(found.map(({ database }) => database)).size})`,
     );
     return `- ${counts.sort().join(', ')}: ${why}.`;

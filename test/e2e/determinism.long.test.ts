@@ -48,9 +48,9 @@ test('also tries every other Node on the PATH, or reports that there is none', a
   const args = ['determinism', 'dynamo', '--seeds', '1', '--ops', '20'];
   const alone = await runBuiltCli(args, { cwd, env: { PATH: cwd } });
   expect(alone.out).toContain(
-    `no other Node found on the PATH (node20, node22, node24, node26): tested with ${process.version} only`,
+    `no other Node found on the PATH (node26, node27, node28): tested with ${process.version} only`,
   );
-  const other = join(cwd, 'node22');
+  const other = join(cwd, 'node27');
   symlinkSync(process.execPath, other);
   const { code, out } = await runBuiltCli(args, { cwd, env: { PATH: cwd } });
   expect(code).toBe(0);

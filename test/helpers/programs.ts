@@ -38,6 +38,6 @@ export function exampleNode(name: string): string {
   const source = resolve('examples/maelstrom', name);
   if (!name.endsWith('.rs')) return source;
   const executable = join(temporaryFolder(), basename(name, '.rs'));
-  execFileSync('rustc', ['--edition', '2021', '-o', executable, source]);
+  execFileSync('rustc', ['--edition', '2024', '-o', executable, source]);
   return executable;
 }

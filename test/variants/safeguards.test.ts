@@ -1,7 +1,6 @@
 // A run can notice the removal of a safeguard only if it reaches the situation that the safeguard is for.
 import { expect, test } from 'vitest';
 import { SAFEGUARDS } from '../../scripts/mutation/listed-bugs/safeguards.ts';
-import { groupBy } from '../../src/support/group-by.ts';
 import { drawPlan, simulate } from '../helpers/bundled.ts';
 import { defaultRuns } from '../helpers/default-runs.ts';
 import { inFullRun } from '../helpers/scale.ts';
@@ -26,7 +25,7 @@ test.each([
 });
 
 inFullRun(() => {
-  test.each([...groupBy(SAFEGUARDS, ({ system }) => system)])(
+  test.each([...Map.groupBy(SAFEGUARDS, ({ system }) => system)])(
     'default runs reach the safeguards of %s',
     (system, safeguards) => {
       const marks = safeguards.filter(({ isRare }) => isRare !== true).map(({ mark }) => mark);

@@ -2,7 +2,6 @@ import { DEFAULT_CONFIG } from '../../../src/models/dynamo/servers/config.ts';
 import type { Store } from '../../../src/models/dynamo/servers/messages.ts';
 import { DYNAMO } from '../../../src/models/dynamo/system.ts';
 import { buildTopology, type PlannedServer } from '../../../src/simulation/topology.ts';
-import { groupBy } from '../../../src/support/group-by.ts';
 import { runScript } from './scripted-run.ts';
 
 /** Twelve servers in three zones. */
@@ -32,7 +31,7 @@ export function measureSpread(virtualNodes: number, failed: readonly PlannedServ
     const hints = kernel.trace!.messages.filter(
       ({ kind, body }) => kind === 'store' && (body as Store).hintFor === name,
     );
-    return [...groupBy(hints, ({ to }) => to).values()].map(({ length }) => length);
+    return [...Map.groupBy(hints, ({ to }) => to).values()].map(({ length }) => length);
   });
   return {
     helpers: sum(loads.map(({ length }) => length)) / loads.length,

@@ -1,6 +1,6 @@
 //! A key-value store on a single node, with one lock.
 //!
-//!     rustc --edition 2021 lin_kv.rs
+//!     rustc --edition 2024 lin_kv.rs
 //!     capcheck maelstrom -w lin-kv --bin lin_kv --node-count 1 --concurrency 8 --rate 500 --time-limit 2
 mod node;
 

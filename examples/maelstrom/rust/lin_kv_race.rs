@@ -1,6 +1,6 @@
 //! A key-value store on a single node. Bug: it releases the lock between the comparison and the write of a cas.
 //!
-//!     rustc --edition 2021 lin_kv_race.rs
+//!     rustc --edition 2024 lin_kv_race.rs
 //!     capcheck maelstrom -w lin-kv --bin lin_kv_race --node-count 1 --concurrency 8 --rate 500 --time-limit 2
 mod node;
 

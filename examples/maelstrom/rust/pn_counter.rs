@@ -1,6 +1,6 @@
 //! A counter that stays available. Each node owns its own sum, and sends it to its peers with a version twice a second.
 //!
-//!     rustc --edition 2021 pn_counter.rs
+//!     rustc --edition 2024 pn_counter.rs
 //!     capcheck maelstrom -w pn-counter --bin pn_counter --nemesis partition,network
 mod node;
 

@@ -9,7 +9,6 @@ import { codeVersion } from '../../search/cases/code-version.ts';
 import type { RunResult } from '../../search/plans/run-result.ts';
 import { faultsName, subjectKey } from '../../search/plans/setting.ts';
 import { attempt } from '../../support/attempt.ts';
-import { groupBy } from '../../support/group-by.ts';
 
 /** Rows, with their runs. */
 export interface Searches {
@@ -83,8 +82,8 @@ export function judgeRow(
 /** Runs on the same code add up. Runs on other code replace the row. */
 export function addSearches(earlier: Searches, later: Searches, systems: readonly System[]): Searches {
   const rows = new Map(earlier.rows.map((row) => [subjectKey(row), row]));
-  const results = new Map(groupBy(earlier.results, subjectKey));
-  const laterResults = groupBy(later.results, subjectKey);
+  const results = new Map(Map.groupBy(earlier.results, subjectKey));
+  const laterResults = Map.groupBy(later.results, subjectKey);
   for (const row of later.rows) {
     const key = subjectKey(row);
     const before = rows.get(key);

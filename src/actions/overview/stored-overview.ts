@@ -10,7 +10,6 @@ import { readResults, RESULTS_FILE, writeResults } from '../../search/campaign/s
 import { CaseError, validateFile } from '../../search/cases/case-file.ts';
 import { subjectKey } from '../../search/plans/setting.ts';
 import { deadlineIn, hasPassed } from '../../support/deadline.ts';
-import { groupBy } from '../../support/group-by.ts';
 import { isOwnFile, keepCopy } from '../../support/own-files.ts';
 import { casesBeside, failureStatus } from './failures.ts';
 import { currentVersion, judgeRow, type Searches } from './rows.ts';
@@ -54,7 +53,7 @@ export function readOverview(path: string, systems: readonly System[]): Overview
     const { rows, cases } = validateFile<Overview>(path, overview, 'overview', 'the results of a report');
     return { rows, results, cases: cases.map(withoutStatus) };
   }
-  const rows = [...groupBy(results, subjectKey).values()].map((runs) =>
+  const rows = [...Map.groupBy(results, subjectKey).values()].map((runs) =>
     judgeRow(systems, runs, { codeVersion, incomplete }),
   );
   return { rows, results, cases: casesBeside(dirname(path), { rows, results }) };

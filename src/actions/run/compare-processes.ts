@@ -7,10 +7,9 @@ import { EXIT_INTERNAL, type Terminal } from '../../report/terminal.ts';
 import { systemsOf } from '../../search/campaign/choose-settings.ts';
 import { type Nondeterminism, type Pair, proveDeterminism } from '../../search/determinism/prove-determinism.ts';
 import { findProgram } from '../../support/find-program.ts';
-import { groupBy } from '../../support/group-by.ts';
 
-/** Common names of installed Node versions with long-term support. */
-const OTHER_NODES: readonly string[] = ['node20', 'node22', 'node24', 'node26'];
+/** Common names of installed Node versions. */
+const OTHER_NODES: readonly string[] = ['node26', 'node27', 'node28'];
 
 interface CompareOptions {
   /** The Node binary for the second process. Default: the current one, then every other Node on the PATH. */
@@ -65,7 +64,7 @@ function print(
   terminal: Terminal,
 ): void {
   const where = otherNode === undefined ? '' : `, the second running ${otherNode}`;
-  for (const [system, runs] of groupBy(requests, (request) => request.system)) {
+  for (const [system, runs] of Map.groupBy(requests, (request) => request.system)) {
     const differing = found.filter(({ request }) => request.system === system).length;
     terminal.out(
       `${system}: ${runs.length - differing} of ${runs.length} plans ran identically in two processes${where}\n`,

@@ -34,7 +34,6 @@ import type { CheckedRun } from '../../search/plans/check-run.ts';
 import type { RunResult } from '../../search/plans/run-result.ts';
 import { noteOnBase } from '../../search/shrink/probe.ts';
 import { adviseOnFileSystem } from '../../search/shrink/shrunk-from.ts';
-import { groupBy } from '../../support/group-by.ts';
 import { refuseForeignFile } from '../../support/own-files.ts';
 import { prepareDirectory } from '../../support/prepare-directory.ts';
 import { keepingViolation, reportUnwritten } from '../keep-violation.ts';
@@ -270,7 +269,9 @@ function exitCode({ broken, canary, ended, verdict, unexpected }: CampaignSummar
 export function reportProblems(summary: CampaignSummary, terminal: Terminal): number {
   const { broken, canary, ended, planned, finished } = summary;
   // An invalid test usually causes the same error in every run, so print that error only once.
-  const distinct = [...groupBy(broken, (run) => (run.isInvalidTest ? run.message : run)).values()].map(([run]) => run!);
+  const distinct = [...Map.groupBy(broken, (run) => (run.isInvalidTest ? run.message : run)).values()].map(
+    ([run]) => run!,
+  );
   for (const { request, message, reproduce } of distinct)
     terminal.err(`capcheck: ${nameSetting(request)}, seed ${request.seed}: ${message}\nreproduce: ${reproduce}\n`);
   if (canary !== null && canary.caseFile === null)

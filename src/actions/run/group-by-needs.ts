@@ -17,7 +17,6 @@ import { runPlan } from '../../search/plans/run-plan.ts';
 import type { SeedRange, Setting } from '../../search/plans/setting.ts';
 import { kindsIn } from '../../search/shrink/faults.ts';
 import { deadlineIn, hasPassed } from '../../support/deadline.ts';
-import { groupBy } from '../../support/group-by.ts';
 import { quoted } from '../../support/shell-words.ts';
 import { isAboutInput } from '../input-errors.ts';
 import type { KeepOptions } from './keep-failures.ts';
@@ -43,7 +42,7 @@ export async function groupByNeeds(
 ): Promise<readonly FaultNeeds[]> {
   const all: FaultNeeds[] = [];
   const drawn = scores.filter(({ setting }) => setting.scenario === undefined && setting.outsideFaultModel === null);
-  for (const own of groupBy(drawn, ({ setting }) => JSON.stringify([setting.system, setting.variant])).values()) {
+  for (const own of Map.groupBy(drawn, ({ setting }) => JSON.stringify([setting.system, setting.variant])).values()) {
     const { system: name, variant } = own[0]!.setting;
     const system = systemNamed(options.systems, name);
     const failures = own.flatMap(({ setting, failures }) => failures.map((failure) => ({ ...failure, setting })));
@@ -61,7 +60,7 @@ export async function groupByNeeds(
       terminal,
     );
     const needsOf = (failure: Failure) => (hasFaults(failure) ? (known.get(failure) ?? null) : []);
-    const groups = [...groupBy(failures, (failure) => JSON.stringify(needsOf(failure))).values()].map((alike) => ({
+    const groups = [...Map.groupBy(failures, (failure) => JSON.stringify(needsOf(failure))).values()].map((alike) => ({
       needs: needsOf(alike[0]!),
       runs: alike.map(({ setting: { preset }, seed }) => ({ preset, seed })),
     }));

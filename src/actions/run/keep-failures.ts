@@ -26,7 +26,6 @@ import { shrunkFile } from '../../search/shrink/shrink-case.ts';
 import { findAnomaly, isExampleOf } from '../../search/shrink/signature.ts';
 import { findDivergence } from '../../simulation/digest.ts';
 import { hasPassed } from '../../support/deadline.ts';
-import { groupBy } from '../../support/group-by.ts';
 import { makeFolderFor } from '../../support/write-atomically.ts';
 import { compareCommand } from '../cases/compare-command.ts';
 import { diagnose } from '../cases/diagnose.ts';
@@ -74,7 +73,7 @@ export async function keepFailures(
   const broken: BrokenRun[] = [];
   const cases = new Map<string, SavedCase | undefined>();
   const kept = new Map<FailureGroup, KeptGroup>();
-  for (const [systemName, own] of groupBy(groups, ({ signature }) => signature.system)) {
+  for (const [systemName, own] of Map.groupBy(groups, ({ signature }) => signature.system)) {
     const system = systemNamed(options.systems, systemName);
     const isShrunk = options.shrink === true && canRerun(system);
     const budget = isShrunk ? new ShrinkBudget(system, terminal, options.deadline) : undefined;

@@ -2,7 +2,6 @@ import { classOf, requiresQuorum } from '../../history/declarations.ts';
 import type { History, Invocation } from '../../history/history.ts';
 import { show } from '../../history/history-error.ts';
 import { ELECTED } from '../../history/observations.ts';
-import { groupBy } from '../../support/group-by.ts';
 import { Cluster } from '../core/cluster/cluster.ts';
 import { demandOf } from '../core/cluster/quorums.ts';
 
@@ -51,7 +50,7 @@ const MIN_REJECTIONS = 3;
  */
 export function whyOnlyRejected(history: History, answers: readonly Invocation[]): string | undefined {
   const succeeding = new Set(history.invocations.flatMap(({ invoke, outcome }) => (outcome === 'ok' ? invoke.f : [])));
-  for (const [f, own] of groupBy(answers, ({ invoke }) => invoke.f))
+  for (const [f, own] of Map.groupBy(answers, ({ invoke }) => invoke.f))
     // Some operations are meant to be rejected, such as a transaction that its client aborts.
     if (succeeding.has(f) && own.length >= MIN_REJECTIONS && own.every(({ outcome }) => outcome !== 'ok'))
       return `during faults, ${f} got nothing but rejections, such as ${show(own[0]!.completion?.error)}`;

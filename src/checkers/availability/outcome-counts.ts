@@ -3,7 +3,6 @@
 import { classOf } from '../../history/declarations.ts';
 import type { History, Invocation } from '../../history/history.ts';
 import { countOf } from '../../history/text/plain-text.ts';
-import { groupBy } from '../../support/group-by.ts';
 import type { Cluster } from '../core/cluster/cluster.ts';
 import { type FaultState, isHealthy } from '../core/cluster/fault-states.ts';
 import { finalPhaseStart } from '../core/cluster/phases.ts';
@@ -85,7 +84,7 @@ export function tallyOutcomes(
     const outcome: Outcome = isSteady ? outcomeOf(history, request) : { outcome: 'outlasting' };
     return { situations, outcome, isComparable: isSteady && request.invoke.index < finalIndex };
   };
-  return [...groupBy(requests, ({ invoke }) => invoke.f)].flatMap(([f, own]) => tallyKind(f, own.map(sampleOf)));
+  return [...Map.groupBy(requests, ({ invoke }) => invoke.f)].flatMap(([f, own]) => tallyKind(f, own.map(sampleOf)));
 }
 
 function outcomeOf(history: History, request: Invocation): Outcome {
@@ -154,7 +153,7 @@ function compare(pairs: readonly [Sample, Sample][], hasOutcome: (sample: Sample
 
 /** Merges the counts that differ only in their numbers. */
 export function addOutcomes(counts: readonly OutcomeCount[]): readonly OutcomeCount[] {
-  const alike = groupBy(counts, (one) => `${one.f} ${situationKey(one)} ${outcomeKey(one)}`);
+  const alike = Map.groupBy(counts, (one) => `${one.f} ${situationKey(one)} ${outcomeKey(one)}`);
   return [...alike.values()].map((same) =>
     same.reduce((a, b) => {
       const merged = { ...a, count: a.count + b.count };
@@ -175,7 +174,7 @@ export function whyNeverAlone(counts: readonly OutcomeCount[], operations: reado
   const isUnserved = (some: readonly OutcomeCount[]): boolean =>
     some.every(({ outcome }) => outcome !== 'ok' && outcome !== 'rejected');
   const [subject = 'request', unserved = alone] =
-    [...groupBy(alone, ({ f }) => f)].find(([, own]) => isUnserved(own)) ?? [];
+    [...Map.groupBy(alone, ({ f }) => f)].find(([, own]) => isUnserved(own)) ?? [];
   if (!isUnserved(unserved)) return undefined;
   return unserved.some(({ outcome }) => outcome === 'fallback')
     ? `no ${subject} got more than a fallback on a minority side. If it needs other servers, declare it with requires: 'dependency'`
@@ -185,7 +184,7 @@ export function whyNeverAlone(counts: readonly OutcomeCount[], operations: reado
 /** Names the servers without which none of these operations succeeded, in phrases for the verdict. */
 export function describeWeaknesses(counts: readonly OutcomeCount[], operations: readonly string[]): readonly string[] {
   const narrowed = counts.filter(({ f, missing }) => missing !== undefined && operations.includes(f));
-  return [...groupBy(narrowed, ({ missing }) => missing)]
+  return [...Map.groupBy(narrowed, ({ missing }) => missing)]
     .filter(([, own]) => own.every(({ outcome, count }) => outcome !== 'ok' || count === 0))
     .map(([name, own]) => `nothing succeeded without ${name} (${countOf(sumOfCounts(own), 'request')})`);
 }

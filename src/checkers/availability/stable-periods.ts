@@ -4,7 +4,6 @@ import { faultEventOf } from '../../history/fault-intervals.ts';
 import type { History } from '../../history/history.ts';
 import { ELECTED } from '../../history/observations.ts';
 import type { Operation } from '../../history/operation.generated.ts';
-import { groupBy } from '../../support/group-by.ts';
 import type { Cluster } from '../core/cluster/cluster.ts';
 import { disruptionsBetween, type FaultSpan } from '../core/cluster/fault-spans.ts';
 import { type FaultState, hasLink, isCutting, isImpairing, isStopping } from '../core/cluster/fault-states.ts';
@@ -93,7 +92,7 @@ export function findStablePeriods(
 /** The servers that were the latest to be elected in some group, at any moment between two times. */
 function leadersBetween(history: History, fromNanos: number, untilNanos: number): readonly string[] {
   const elections = history.observations(ELECTED).filter(({ time }) => time < untilNanos);
-  return [...groupBy(elections, (election) => fieldsOf(election, '{ group }')['group']).values()].flatMap((all) =>
+  return [...Map.groupBy(elections, (election) => fieldsOf(election, '{ group }')['group']).values()].flatMap((all) =>
     all.filter((_, i) => (all[i + 1]?.time ?? Infinity) > fromNanos).map(({ process }) => String(process)),
   );
 }

@@ -3,7 +3,6 @@ import { type EffectName, hasEffect, hasOnlyEffects } from '../../history/fault-
 import type { History } from '../../history/history.ts';
 import { cite, sentence } from '../../history/text/sentence.ts';
 import { checkOptions, is } from '../../support/options.ts';
-import { groupBy } from '../../support/group-by.ts';
 import { Cluster } from '../core/cluster/cluster.ts';
 import { affects, disruptionsDuring, type FaultSpan, faultsWith } from '../core/cluster/fault-spans.ts';
 import { hasLink } from '../core/cluster/fault-states.ts';
@@ -50,7 +49,7 @@ function check(history: History, withinMicros: number): Verdict {
   if (cluster === undefined) return verdictOf([], exercised, 'the history records no topology');
   const { servers } = cluster.topology;
   const voters = [...servers.keys()].filter((server) => servers[server]!.votes);
-  const regions = [...groupBy(voters, (server) => servers[server]!.region).values()];
+  const regions = [...Map.groupBy(voters, (server) => servers[server]!.region).values()];
   const misconfigurations = faultsWith(history, 'misconfigured');
   const brokenAt = servers.map(
     ({ name }) => misconfigurations.find(({ targets }) => targets?.includes(name))?.start.index ?? Infinity,

@@ -2,7 +2,6 @@ import { narrow } from '../../history/canonical.ts';
 import type { History } from '../../history/history.ts';
 import { countOf } from '../../history/text/plain-text.ts';
 import { cite, sentence, type Sentence } from '../../history/text/sentence.ts';
-import { groupBy } from '../../support/group-by.ts';
 import { checkOptions, is } from '../../support/options.ts';
 import { Findings } from '../core/findings.ts';
 import type { StepBudget } from '../core/graph/path.ts';
@@ -272,7 +271,7 @@ function isOpening({ completedAt }: BalanceRead, { transfers }: BankHistory): bo
  */
 function credibleReads(bank: BankHistory): readonly BalanceRead[] {
   const voters = bank.reads.filter(({ balances }) => balances.size > 0);
-  const groups = [...groupBy(voters, ({ total }) => total).values()].sort((a, b) => b.length - a.length);
+  const groups = [...Map.groupBy(voters, ({ total }) => total).values()].sort((a, b) => b.length - a.length);
   const isQuiet = (read: BalanceRead): boolean =>
     bank.transfers.every(({ invokedAt, completedAt }) => completedAt < read.invokedAt || invokedAt > read.completedAt);
   return (

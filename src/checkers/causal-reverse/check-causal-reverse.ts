@@ -4,7 +4,6 @@ import { HistoryError, show } from '../../history/history-error.ts';
 import type { Operation } from '../../history/operation.generated.ts';
 import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
 import { partitionPoint } from '../../support/binary-search.ts';
-import { groupBy } from '../../support/group-by.ts';
 import { Findings } from '../core/findings.ts';
 import { endOf, isAcknowledgedBefore } from '../core/operations/precedence.ts';
 import { resultOf, returnedList } from '../core/operations/values.ts';
@@ -27,7 +26,7 @@ export function checkCausalReverse(history: History, level = 'strict-serializabl
   const requested = parseWorkloadLevel(LEVELS, level);
   const findings = new Findings();
   const exercised = { writes: 0, reads: 0, keys: 0, orderedWrites: 0 };
-  for (const table of groupBy(history.invocations, ({ invoke }) => identityOf(invoke['key'])).values()) {
+  for (const table of Map.groupBy(history.invocations, ({ invoke }) => identityOf(invoke['key'])).values()) {
     const written = writesByValue(history, table);
     const reads = table.filter(({ invoke, outcome }) => invoke.f === 'read' && outcome === 'ok');
     const acknowledged = [...written.values()].filter(({ outcome }) => outcome === 'ok');

@@ -2,7 +2,6 @@ import { canonicalText } from '../../history/canonical.ts';
 import type { History, Invocation } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.generated.ts';
 import { cite, sentence } from '../../history/text/sentence.ts';
-import { groupBy } from '../../support/group-by.ts';
 import { checkOptions, is } from '../../support/options.ts';
 import type { Guarantee } from '../core/guarantee.ts';
 import { withStandardNames } from '../core/operations/names.ts';
@@ -111,9 +110,9 @@ function findHalves(
       if (!isOwn && (known === undefined || endOf(read.transaction) < endOf(known.transaction)))
         firstSeen.set(name, read);
     }
-  const readsOf = groupBy(lists, ({ transaction }) => transaction);
+  const readsOf = Map.groupBy(lists, ({ transaction }) => transaction);
   const anomalies: Anomaly[] = [];
-  for (const [, parts] of groupBy(appends, ({ transaction }) => transaction)) {
+  for (const [, parts] of Map.groupBy(appends, ({ transaction }) => transaction)) {
     const halves = findHalf(parts, firstSeen, last, readsOf);
     if (halves !== undefined) anomalies.push(halves);
   }
@@ -215,10 +214,10 @@ const NOTHING = canonicalText(null);
  * unique.
  */
 function findLostWrites(history: History): CommitSearch {
-  const writes = groupBy(readWrites(history), ({ key }) => key);
+  const writes = Map.groupBy(readWrites(history), ({ key }) => key);
   const reads = history.of('read').filter(({ outcome }) => outcome === 'ok');
   const last = new Map(reads.map((read) => [textsOf(resultOf(read))[0], read]));
-  const readsByResult = groupBy(reads, (read) => textsOf(resultOf(read)).join(' '));
+  const readsByResult = Map.groupBy(reads, (read) => textsOf(resultOf(read)).join(' '));
   const anomalies: Anomaly[] = [];
   let commits = 0;
   for (const [key, read] of last) {

@@ -2,7 +2,6 @@
 import { canonicalText } from '../../history/canonical.ts';
 import { HistoryError, show } from '../../history/history-error.ts';
 import { type Sentence, sentence } from '../../history/text/sentence.ts';
-import { groupBy } from '../../support/group-by.ts';
 import type { Access } from '../core/operations/accesses.ts';
 import { acknowledgedAt, mayPrecede } from '../core/operations/precedence.ts';
 import { citeWhole } from './copies.ts';
@@ -85,7 +84,7 @@ function replaced(write: Update, successor: Update): Objection {
  */
 export function siblingRule(allowResurrection: boolean): Rule {
   return (final, updates) => {
-    const writesOf = groupBy(updates, ({ value }) => canonicalText(value));
+    const writesOf = Map.groupBy(updates, ({ value }) => canonicalText(value));
     const objections: Objection[] = [];
     const deletions = updates.filter(({ value }) => value === null);
     const successorsOf = knownSuccessors(updates, writesOf);
@@ -123,7 +122,7 @@ function knownSuccessors(updates: readonly Update[], writesOf: ReadonlyMap<strin
       return writes.length === 1 ? [{ write: writes[0], update }] : [];
     }),
   );
-  const edgesFrom = groupBy(edges, ({ write }) => write);
+  const edgesFrom = Map.groupBy(edges, ({ write }) => write);
   return (write: Update): ReadonlySet<Update> => {
     const found = new Set([write]);
     for (const one of found) for (const { update } of edgesFrom.get(one) ?? []) found.add(update);
@@ -137,7 +136,7 @@ function knownSuccessors(updates: readonly Update[], writesOf: ReadonlyMap<strin
  * chain must have begun before all later ones were acknowledged. O(n log n), plus the lengths of `replaces`.
  */
 function possibleAncestors(last: ReadonlySet<Update>, updates: readonly Update[]): ReadonlySet<Update> {
-  const writesOf = groupBy(updates, ({ value }) => canonicalText(value));
+  const writesOf = Map.groupBy(updates, ({ value }) => canonicalText(value));
   const endOf = ({ operation }: Update): number => acknowledgedAt(operation);
   const found = new Set<Update>();
   const done = new Set<Update>();

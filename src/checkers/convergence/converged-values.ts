@@ -3,8 +3,6 @@ import type { History } from '../../history/history.ts';
 import { cite, sentence } from '../../history/text/sentence.ts';
 import { isPair } from '../../history/text/values.ts';
 import { partitionPoint } from '../../support/binary-search.ts';
-import { getOrInsert } from '../../support/get-or-insert.ts';
-import { groupBy } from '../../support/group-by.ts';
 import { checkOptions, is } from '../../support/options.ts';
 import { readCore } from '../core/cluster/core.ts';
 import { finalInvocations, finalPhaseStart } from '../core/cluster/phases.ts';
@@ -180,8 +178,8 @@ function check(history: History, options: ConvergedValuesOptions): Verdict {
   const { conflicts, operations = defaultOperations(history, conflicts), settleMicros } = options;
   const accesses = readAccesses(history, operations);
   const writes = accesses.writes.filter(({ operation }) => operation.outcome !== 'fail');
-  const writesOf = groupBy(writes, ({ key }) => identityOf(key));
-  const readsOf = groupBy(accesses.reads, ({ key }) => identityOf(key));
+  const writesOf = Map.groupBy(writes, ({ key }) => identityOf(key));
+  const readsOf = Map.groupBy(accesses.reads, ({ key }) => identityOf(key));
   const phase = finalPhaseStart(history) ?? Infinity;
   // A write in the final phase keeps reads from agreeing, but what they return must still be explained.
   const final =
@@ -198,7 +196,7 @@ function check(history: History, options: ConvergedValuesOptions): Verdict {
   const writtenTo = writtenValuesByKey(writesOf, options);
   const tested = new Set<unknown>();
   let doubt: string | undefined;
-  for (const [key, own] of groupBy(copies, (copy) => identityOf(copy.key))) {
+  for (const [key, own] of Map.groupBy(copies, (copy) => identityOf(copy.key))) {
     const rule = ruleFor(own[0]?.key, readsOf.get(key) ?? [], order, options);
     const ofKey = lastInTransaction(writesOf.get(key) ?? [], SET_RULES.includes(conflicts));
     const written = writtenTo(own[0]?.key);
@@ -350,7 +348,7 @@ function writtenValuesByKey(writesOf: ReadonlyMap<unknown, readonly Access[]>, o
     const writes = (writesOf.get(identityOf(key)) ?? []).filter((write) => !isRemoval(write, options));
     return writtenValues(writes, textOf, needsNoWrite);
   };
-  return (key: unknown): WrittenValues => getOrInsert(known, identityOf(key), () => find(key));
+  return (key: unknown): WrittenValues => known.getOrInsertComputed(identityOf(key), () => find(key));
 }
 
 function assumptionsOf({ conflicts, timestamps }: ConvergedValuesOptions, writes: readonly Access[]) {

@@ -5,7 +5,6 @@ import type { Operation } from '../../history/operation.generated.ts';
 import { countOf } from '../../history/text/plain-text.ts';
 import { cite } from '../../history/text/sentence.ts';
 import { partitionPoint } from '../../support/binary-search.ts';
-import { groupBy } from '../../support/group-by.ts';
 import { checkOptions, is, type Schema } from '../../support/options.ts';
 import { isOfCore, readCore } from '../core/cluster/core.ts';
 import { reachesCore } from '../core/cluster/in-core.ts';
@@ -316,7 +315,7 @@ function coverageOf(
 ): { readonly compared: number; readonly untested: readonly unknown[] } {
   const latest = copies.filter(({ key, round }) => round === (writesByKey.get(identityOf(key))?.starts.length ?? 0));
   const compared = new Set<unknown>();
-  for (const [identity, reads] of groupBy(latest, ({ key }) => identityOf(key)))
+  for (const [identity, reads] of Map.groupBy(latest, ({ key }) => identityOf(key)))
     if (new Set(reads.map(({ source }) => identityOf(replicaUsedBy(source)))).size > 1) compared.add(identity);
   const untested = [...writesByKey].flatMap(([identity, { key }]) => (compared.has(identity) ? [] : [key]));
   return { compared: compared.size, untested };

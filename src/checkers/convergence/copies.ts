@@ -4,7 +4,6 @@ import { stringifyJson } from '../../history/json/exact-json.ts';
 import type { Operation } from '../../history/operation.generated.ts';
 import { clipped } from '../../history/text/plain-text.ts';
 import { cite, sentence, type Sentence } from '../../history/text/sentence.ts';
-import { groupBy } from '../../support/group-by.ts';
 import { Cluster, serversInReach } from '../core/cluster/cluster.ts';
 import { readCore } from '../core/cluster/core.ts';
 import { Findings, isInvocation } from '../core/findings.ts';
@@ -181,6 +180,6 @@ function narrow(path: string, a: unknown, b: unknown): readonly [path: string, a
 
 /** Returns a function that takes an item out of a multiset, and says whether it was there. */
 export function bagOf(items: readonly unknown[]): (item: unknown) => boolean {
-  const copiesOf = groupBy(items.keys(), (i) => canonicalText(items[i]));
+  const copiesOf = Map.groupBy(items.keys(), (i) => canonicalText(items[i]));
   return (item) => copiesOf.get(canonicalText(item))?.pop() !== undefined;
 }

@@ -7,7 +7,6 @@
 import { canonicalText, identityOf } from '../../history/canonical.ts';
 import { cite, sentence } from '../../history/text/sentence.ts';
 import { partitionPoint } from '../../support/binary-search.ts';
-import { groupBy } from '../../support/group-by.ts';
 import type { Access } from '../core/operations/accesses.ts';
 import { acknowledgedAt } from '../core/operations/precedence.ts';
 import { itemsIn, type Objection, type Rule, unwritten, type Update } from './conflict-rules.ts';
@@ -27,7 +26,7 @@ export interface SetRule {
 export function setRule(rule: SetRule): Rule {
   const { winner, isRemoval, reads, allowResurrection } = rule;
   const sightings = reads.flatMap((read) => [...textsOf(read.value)].map((text) => ({ text, read })));
-  const sightingsOf = groupBy(sightings, ({ text }) => text);
+  const sightingsOf = Map.groupBy(sightings, ({ text }) => text);
 
   function viewsOf(text: string, isPresent: boolean, updates: readonly Update[]): readonly View[] {
     const showing = new Set(sightingsOf.get(text)?.map(({ read }) => read));
@@ -44,7 +43,7 @@ export function setRule(rule: SetRule): Rule {
     const last = opposed.at(-1);
     if (last === undefined || (isPresent && allowResurrection)) return [];
     const steps = [...updates, ...(own.length === 0 ? [] : viewsOf(text, isPresent, updates))];
-    const byReplica = groupBy(steps, replicaIdOf);
+    const byReplica = Map.groupBy(steps, replicaIdOf);
     const replicas = new Map([...byReplica].map(([replica, local]) => [replica, replay(local, updates, rule)]));
     const overruled = new Set([...replicas.values()].flatMap((replica) => [...replica.overruled.keys()]));
     const candidates = own.filter((update) => !overruled.has(update));
@@ -76,7 +75,7 @@ export function setRule(rule: SetRule): Rule {
 
   return (final, updates) => {
     const present = textsOf(final);
-    const byElement = groupBy(updates, ({ value }) => canonicalText(value));
+    const byElement = Map.groupBy(updates, ({ value }) => canonicalText(value));
     const strangers = itemsIn(final).filter((value) => (byElement.get(canonicalText(value)) ?? []).every(isRemoval));
     if (strangers.length > 0) return strangers.map(unwritten);
     return [...byElement].flatMap(([text, own]) => judge(text, present.has(text), own));

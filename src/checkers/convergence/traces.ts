@@ -1,7 +1,6 @@
 import { identityOf, isPlainObject } from '../../history/canonical.ts';
 import type { History } from '../../history/history.ts';
 import { cite, sentence, type Sentence } from '../../history/text/sentence.ts';
-import { groupBy } from '../../support/group-by.ts';
 import { Findings } from '../core/findings.ts';
 import { type Access, type KeyOperations, readAccesses } from '../core/operations/accesses.ts';
 import { acknowledgedAt, mayPrecede } from '../core/operations/precedence.ts';
@@ -27,7 +26,7 @@ interface TraceOptions {
 export function checkTraces(history: History, { operations, settleMicros, storing, advice }: TraceOptions): Verdict {
   const accesses = readAccesses(history, operations);
   const writes = accesses.writes.filter(({ operation }) => operation.outcome !== 'fail');
-  const writesOf = groupBy(writes, ({ key }) => identityOf(key));
+  const writesOf = Map.groupBy(writes, ({ key }) => identityOf(key));
   const finals = new Set(findFinalReads(history, operations, settleMicros).copies.map(({ source }) => source));
   const isDurable = survivesInCore(history);
   const findings = new Findings();

@@ -9,7 +9,6 @@ import { type EffectName, hasEffect, hasOnlyEffects } from '../../history/fault-
 import { faultIntervals } from '../../history/fault-intervals.ts';
 import type { History, Invocation } from '../../history/history.ts';
 import { HistoryError } from '../../history/history-error.ts';
-import { groupBy } from '../../support/group-by.ts';
 import { knownClockError } from '../core/cluster/clock-error.ts';
 import { clientOf, readTopology } from '../core/cluster/topology.ts';
 import { acknowledgedAt, isAcknowledgedBefore } from '../core/operations/precedence.ts';
@@ -129,7 +128,7 @@ function knowledgeOf(history: History, placeOf: (operation: Invocation) => unkno
   const byPlace = new WeakMap<object, ReadonlyMap<unknown, readonly Invocation[]>>();
   return (later, earlier, sightings) => {
     if (idOf(later) === idOf(earlier)) return true;
-    if (!byPlace.has(sightings)) byPlace.set(sightings, groupBy(sightings, idOf));
+    if (!byPlace.has(sightings)) byPlace.set(sightings, Map.groupBy(sightings, idOf));
     const local = byPlace.get(sightings)?.get(idOf(later));
     const read = local?.findLast((one) => isAcknowledgedBefore(one, later));
     return read !== undefined && isRemembered(read, later);

@@ -1,4 +1,3 @@
-import { groupBy } from '../../support/group-by.ts';
 import type { Access } from '../core/operations/accesses.ts';
 import { acknowledgedAt } from '../core/operations/precedence.ts';
 
@@ -26,7 +25,7 @@ export function writtenValues(
   const heldSince = new Map<string, number>();
   const appliedSince = new Map<Access, number>();
   const conditional = writes.filter(({ expected }) => expected !== undefined);
-  const expecting = groupBy(conditional, ({ expected }) => textOf(expected));
+  const expecting = Map.groupBy(conditional, ({ expected }) => textOf(expected));
   const mayHold = (value: unknown, index: number): boolean =>
     needsNoWrite(value) || (heldSince.get(textOf(value)) ?? Infinity) < index;
   for (const write of writes) {

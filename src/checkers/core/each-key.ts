@@ -2,8 +2,6 @@ import { identityOf } from '../../history/canonical.ts';
 import { History, type Invocation } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.generated.ts';
 import { cite, type Sentence, sentence, sentenceOf } from '../../history/text/sentence.ts';
-import { getOrInsert } from '../../support/get-or-insert.ts';
-import { groupBy } from '../../support/group-by.ts';
 import { addCounts } from './counts.ts';
 import type { Guarantee } from './guarantee.ts';
 import { ifViolated, type IncrementalCheck } from './online/incremental-check.ts';
@@ -50,7 +48,7 @@ class KeyedCheck implements IncrementalCheck {
 
   invoke(call: Invocation): () => void {
     const { key } = call.invoke;
-    const keyed = getOrInsert(this.#checks, identityOf(key), () => ({ key, check: this.#start() }));
+    const keyed = this.#checks.getOrInsertComputed(identityOf(key), () => ({ key, check: this.#start() }));
     this.#isMarked ||= hasFinalMarks([call]);
     const complete = keyed.check.invoke(call);
     return () => {
@@ -146,7 +144,7 @@ function assumptionsOf(results: readonly KeyResult[]): readonly string[] {
     const texts = 'reason' in verdict ? [`not checked because ${verdict.reason}`] : (verdict.assumed ?? []);
     return texts.map((text) => ({ ...result, text }));
   });
-  return [...groupBy(all, ({ text }) => text)].map(([text, alike]) => `${citeKeys(alike)}: ${text}`);
+  return [...Map.groupBy(all, ({ text }) => text)].map(([text, alike]) => `${citeKeys(alike)}: ${text}`);
 }
 
 /** The anomalies of one kind on all keys. Within a key, each `count` is already the total. */
@@ -175,7 +173,7 @@ function groupByKey({ operations, pairs, invocations }: History): readonly KeyOp
     if (typeof entry.process === 'string') return;
     const operation = isMarked && entry.type === 'invoke' ? { 'final?': false, ...entry } : entry;
     const { key } = operation.type === 'invoke' ? operation : operations[pairs[position]!]!;
-    getOrInsert(groups, identityOf(key), () => ({ key, operations: [] })).operations.push(operation);
+    groups.getOrInsertComputed(identityOf(key), () => ({ key, operations: [] })).operations.push(operation);
   });
   return [...groups.values()];
 }

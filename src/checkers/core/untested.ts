@@ -1,6 +1,5 @@
 import type { History, Invocation } from '../../history/history.ts';
 import { plainValue } from '../../history/text/values.ts';
-import { groupBy } from '../../support/group-by.ts';
 import type { Guarantee } from './guarantee.ts';
 
 /**
@@ -55,14 +54,14 @@ export function describeKindsWithout(
   history: History,
   isWanted: (operation: Invocation) => boolean,
 ): readonly string[] {
-  return [...groupBy(history.invocations, ({ invoke }) => invoke.f)]
+  return [...Map.groupBy(history.invocations, ({ invoke }) => invoke.f)]
     .filter(([, operations]) => !operations.some(isWanted))
     .map(([f, operations]) => `${f} never succeeded; ${describeCommonError(operations)}`);
 }
 
 /** Describes the most frequent error of some operations. */
 export function describeCommonError(operations: readonly Invocation[]): string {
-  const byError = groupBy(operations, ({ completion }) => plainValue(completion?.error ?? 'no reply'));
+  const byError = Map.groupBy(operations, ({ completion }) => plainValue(completion?.error ?? 'no reply'));
   const [error, { length }] = [...byError].reduce((a, b) => (b[1].length > a[1].length ? b : a));
   return `${length} of ${operations.length} attempts ended with: ${error}`;
 }

@@ -1,7 +1,6 @@
 import { identityOf, sameValue, ValueTable } from '../../history/canonical.ts';
 import { isErrorAmong } from '../../history/error-names.ts';
 import type { Sentence } from '../../history/text/sentence.ts';
-import { groupBy } from '../../support/group-by.ts';
 import type { Findings } from '../core/findings.ts';
 import { endOf, startOf } from '../core/operations/precedence.ts';
 import { EffectSentences, type Seen } from './effect-sentences.ts';
@@ -68,7 +67,7 @@ class Comparison {
     this.#matches = effects.matches ?? isSameContent;
     this.#requests = groupRequests(effects, this.#ids);
     const listedIn = this.#listedScopes();
-    this.#byScope = groupBy(this.#requests, (request) => identityOf(listedIn.get(request) ?? scopeOf(request)));
+    this.#byScope = Map.groupBy(this.#requests, (request) => identityOf(listedIn.get(request) ?? scopeOf(request)));
   }
 
   run(): EffectCounts {
@@ -150,7 +149,7 @@ class Comparison {
    */
   #streamsOf(deliveries: readonly Sighting[]): readonly (readonly [scope: unknown, stream: readonly Sighting[]])[] {
     const sorted = deliveries.toSorted((a, b) => startOf(a.by) - startOf(b.by));
-    const streams = groupBy(sorted, ({ scope }) => identityOf(scope));
+    const streams = Map.groupBy(sorted, ({ scope }) => identityOf(scope));
     const empty = [...this.#byScope].filter(([scope]) =>
       scope === undefined ? streams.size === 0 : !streams.has(scope) && !streams.has(undefined),
     );

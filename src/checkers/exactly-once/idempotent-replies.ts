@@ -3,7 +3,6 @@ import { isErrorAmong } from '../../history/error-names.ts';
 import type { Invocation } from '../../history/history.ts';
 import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
 import { isFields } from '../../history/text/values.ts';
-import { groupBy } from '../../support/group-by.ts';
 import { checkOptions, is } from '../../support/options.ts';
 import { Findings } from '../core/findings.ts';
 import type { Guarantee } from '../core/guarantee.ts';
@@ -114,7 +113,7 @@ function compareAttempts(keys: Iterable<readonly Invocation[]>, options: Idempot
     hasAnsweredRetry ||= attempts.slice(0, attempts.indexOf(first)).some(({ outcome }) => outcome === 'info');
     for (const other of others) compareSuccesses(first, other, findings);
     const failures = attempts.filter(({ outcome }) => outcome === 'fail');
-    const accepted = failures.length === 0 ? undefined : groupBy(successes, parametersOf);
+    const accepted = failures.length === 0 ? undefined : Map.groupBy(successes, parametersOf);
     for (const failure of failures) {
       const success = accepted?.get(parametersOf(failure))?.[0];
       if (success === undefined) exercised.mismatchesRefused++;

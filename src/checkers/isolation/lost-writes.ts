@@ -12,7 +12,6 @@
 
 import { identityOf, sameValue } from '../../history/canonical.ts';
 import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
-import { groupBy } from '../../support/group-by.ts';
 import { Findings } from '../core/findings.ts';
 import type { Holds, Violated } from '../core/verdict.ts';
 import { describeStep, describeWrite, ownerOf, stepValueOf } from './describe.ts';
@@ -188,7 +187,7 @@ export function withFinalReads(verdict: Holds, transactions: Transactions): Hold
   if (transactions.finalInvocations.size === 0 || !transactions.hasRealTime) return verdict;
   const ops = Array.from({ length: transactions.opCount }, (_, op) => op);
   const writes = ops.filter((op) => transactions.isWrite(op) && transactions.outcomeOfOp(op) !== 'fail');
-  const writesByKey = groupBy(writes, (op) => transactions.keyOf(op));
+  const writesByKey = Map.groupBy(writes, (op) => transactions.keyOf(op));
   const findings = new Findings();
   for (const read of ops) {
     const position = transactions.invokedAt(transactions.transactionOf(read));

@@ -14,7 +14,6 @@
 import { identityOf, sameValue } from '../../history/canonical.ts';
 import { HistoryError, show } from '../../history/history-error.ts';
 import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
-import { groupBy } from '../../support/group-by.ts';
 import type { Findings } from '../core/findings.ts';
 import { buildGraph, EdgeList, findComponents } from '../core/graph/graph.ts';
 import {
@@ -228,7 +227,7 @@ function addAssumed(
   edges: EdgeList,
   findings: Findings,
 ): void {
-  for (const [key, versions] of groupBy(assumed, (edge) => edge.key)) {
+  for (const [key, versions] of Map.groupBy(assumed, (edge) => edge.key)) {
     if (reportCyclicVersions(transactions, key, versions, findings)) continue;
     for (const { before, after } of versions) {
       if (after === INITIAL) continue;

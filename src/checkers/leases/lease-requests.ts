@@ -1,7 +1,6 @@
 import { isPlainObject, narrow, sameValue } from '../../history/canonical.ts';
 import type { History, Invocation } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.generated.ts';
-import { groupBy } from '../../support/group-by.ts';
 import { type Integer, isInteger } from '../core/operations/integer.ts';
 import { type CallShape, describeUncheckedResult, type Signatures } from '../core/operations/signatures.ts';
 import { invalidValue } from '../core/operations/values.ts';
@@ -112,7 +111,7 @@ export function readLeaseRequests(history: History): { requests: readonly LeaseR
     ];
   });
   const unread = [...new Set(given.flatMap((fields) => Object.keys(fields)))].filter((name) => !(name in FIELDS));
-  const sharesOwners = [...groupBy(requests, ({ owner }) => owner).values()].some((alike) =>
+  const sharesOwners = [...Map.groupBy(requests, ({ owner }) => owner).values()].some((alike) =>
     alike.some(
       ({ call }, i) =>
         i > 0 && alike[i - 1]!.call.outcome === 'ok' && alike[i - 1]!.call.invoke.process !== call.invoke.process,

@@ -1,5 +1,4 @@
 import { canonicalText } from '../../history/canonical.ts';
-import { groupBy } from '../../support/group-by.ts';
 import { type CallTable, pointOf, PointOrder, type ValueNumbers } from './call-table.ts';
 import { callOfRow, type Partition } from './partition.ts';
 import type { Spec } from './spec.ts';
@@ -30,7 +29,7 @@ export function componentsOf(partition: Partition, spec: Spec, values: ValueNumb
       else groups.join(first, row);
     }
   }
-  const rowsOf = groupBy(calls.call.keys(), (row) => groups.of(row));
+  const rowsOf = Map.groupBy(calls.call.keys(), (row) => groups.of(row));
   if (rowsOf.size === 1) return [{ partition }];
   return [...rowsOf.values()].map((list) => {
     const rows = Int32Array.from(list);

@@ -1,6 +1,5 @@
 import type { History, Invocation } from '../../history/history.ts';
 import { cite, sentence } from '../../history/text/sentence.ts';
-import { groupBy } from '../../support/group-by.ts';
 import { finalInvocations } from '../core/cluster/phases.ts';
 import { clientOf, readTopology } from '../core/cluster/topology.ts';
 import { Findings } from '../core/findings.ts';
@@ -86,5 +85,5 @@ function readMentions(history: History): Record<'commits' | 'records', ReadonlyM
     }
   }
   const byPartition = ({ partition }: Mention): string => partition;
-  return { commits: groupBy(commits, byPartition), records: groupBy(records, byPartition) };
+  return { commits: Map.groupBy(commits, byPartition), records: Map.groupBy(records, byPartition) };
 }

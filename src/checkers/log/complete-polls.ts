@@ -1,5 +1,4 @@
 import { cite, sentence } from '../../history/text/sentence.ts';
-import { groupBy } from '../../support/group-by.ts';
 import { finalInvocations } from '../core/cluster/phases.ts';
 import { Findings } from '../core/findings.ts';
 import type { Guarantee } from '../core/guarantee.ts';
@@ -31,7 +30,7 @@ export const COMPLETE_POLLS: Guarantee = {
     const acknowledged = history
       .of('send')
       .flatMap((send) => (send.outcome === 'ok' ? stepsOf(send).sends.map((step) => ({ ...step, send })) : []));
-    const byPartition = groupBy(acknowledged, ({ partition }) => partition);
+    const byPartition = Map.groupBy(acknowledged, ({ partition }) => partition);
     const findings = new Findings();
     let requiredRecords = 0;
     for (const poll of finalInvocations(history, 'poll'))

@@ -1,6 +1,5 @@
 import type { History, Invocation } from '../../history/history.ts';
 import type { Process } from '../../history/operation.generated.ts';
-import { getOrInsert } from '../../support/get-or-insert.ts';
 import { finalInvocations, finalPhaseStart } from '../core/cluster/phases.ts';
 import type { Guarantee } from '../core/guarantee.ts';
 import { isMarkedFinal } from '../core/operations/final-reads.ts';
@@ -61,7 +60,7 @@ export class Log {
    */
   static of(history: History, dialect: LogDialect): Log {
     const read = (): Log => new Log(withStandardNames(history, dialect.names ?? {}), dialect);
-    return getOrInsert(history.view(logsOf), dialect, read);
+    return history.view(logsOf).getOrInsertComputed(dialect, read);
   }
 
   private constructor(history: History, dialect: LogDialect) {
@@ -96,7 +95,7 @@ export class Log {
   }
 
   #partition(name: string): PartitionHistory {
-    return getOrInsert(this.partitions, name, () => new PartitionHistory());
+    return this.partitions.getOrInsertComputed(name, () => new PartitionHistory());
   }
 
   /**

@@ -2,7 +2,6 @@ import { identityOf } from '../../history/canonical.ts';
 import type { History } from '../../history/history.ts';
 import { HistoryError, show } from '../../history/history-error.ts';
 import { type Sentence, sentence } from '../../history/text/sentence.ts';
-import { getOrInsert } from '../../support/get-or-insert.ts';
 import { Findings } from '../core/findings.ts';
 import { type Verdict, withAssumptions } from '../core/verdict.ts';
 import { citedIndex, describeWrite, introduce } from '../isolation/describe.ts';
@@ -97,7 +96,7 @@ function groupReads(
     }
     if (keys.size < 2 || !transactions.isReadOnly(t)) continue;
     const name = [...keys].sort((a, b) => a - b).join(' ');
-    getOrInsert(groups, name, () => []).push({ transaction: t, seen });
+    groups.getOrInsertComputed(name, () => []).push({ transaction: t, seen });
   }
   return groups;
 }

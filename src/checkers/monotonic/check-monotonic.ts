@@ -1,7 +1,6 @@
 import type { History, Invocation } from '../../history/history.ts';
 import { cite, sentence, type Sentence } from '../../history/text/sentence.ts';
 import { partitionPoint } from '../../support/binary-search.ts';
-import { groupBy } from '../../support/group-by.ts';
 import { Findings } from '../core/findings.ts';
 import { buildGraph, EdgeList, findComponents, type Graph } from '../core/graph/graph.ts';
 import { PathFinder } from '../core/graph/path.ts';
@@ -40,7 +39,7 @@ function checkMonotonic(history: History): Verdict {
   const calls = history.of('generate', 'inc', 'read').filter(({ outcome }) => outcome === 'ok');
   const all = observationsOf(calls);
   const findings = new Findings();
-  const byKey = [...groupBy(all, ({ key }) => key).values()].map((observations) => {
+  const byKey = [...Map.groupBy(all, ({ key }) => key).values()].map((observations) => {
     const { regular, stray } = splitByType(observations);
     for (const one of stray)
       findings.add(
@@ -106,7 +105,7 @@ function findCycle(
     const next = successors.find((node) => of[node] === of[start]);
     if (next === undefined) continue;
     const path = new PathFinder(graph).find(next, start, PRECEDES, { stepsLeft: Infinity }, { within: of })!;
-    const byCall = groupBy(byKey.flat(), ({ call }) => call);
+    const byCall = Map.groupBy(byKey.flat(), ({ call }) => call);
     const why: Reason = (first, second) =>
       isAcknowledgedBefore(first, second)
         ? sentence`${first} completed before ${second} began`

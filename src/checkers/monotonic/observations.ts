@@ -1,6 +1,5 @@
 import { isPlainObject } from '../../history/canonical.ts';
 import type { Invocation } from '../../history/history.ts';
-import { groupBy } from '../../support/group-by.ts';
 import { invalidValue, resultOf } from '../core/operations/values.ts';
 
 /** A value that a successful operation returned. */
@@ -72,7 +71,7 @@ export function splitByType(observations: readonly Observation[]): Record<'regul
     if (typeof value === 'string') return areIds || !isNumeric(value) ? 'text' : 'number';
     return Array.isArray(value) ? 'tuple' : 'number';
   };
-  const byType = groupBy(present, typeOf);
+  const byType = Map.groupBy(present, typeOf);
   const count = (type: ReturnType<typeof typeOf>): number => byType.get(type)?.length ?? 0;
   const [type] = (['number', 'tuple', 'text'] as const).toSorted((a, b) => count(b) - count(a));
   const texts = type === 'text' ? present.filter(({ value }) => typeof value === 'string') : [];

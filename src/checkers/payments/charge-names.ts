@@ -5,7 +5,6 @@ import { show } from '../../history/history-error.ts';
 import type { Operation } from '../../history/operation.generated.ts';
 import { LIST_OF } from '../../history/payment-names.ts';
 import { type Fields, isFields } from '../../history/text/values.ts';
-import { getOrInsert } from '../../support/get-or-insert.ts';
 import { type IncrementalCheck, overriding } from '../core/online/incremental-check.ts';
 import { resultOf, valueError } from '../core/operations/values.ts';
 import { askedIn } from './ledger.ts';
@@ -155,7 +154,7 @@ class ChargeNames {
       keysWithId: new Set(),
       requested: new Map(),
     });
-    return getOrInsert(this.#accounts, nameOf(askedIn(call)['account']), create);
+    return this.#accounts.getOrInsertComputed(nameOf(askedIn(call)['account']), create);
   }
 }
 

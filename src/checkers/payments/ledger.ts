@@ -4,7 +4,6 @@ import type { Operation } from '../../history/operation.generated.ts';
 import { listText } from '../../history/text/plain-text.ts';
 import { cite, sentence } from '../../history/text/sentence.ts';
 import { type Fields, isFields } from '../../history/text/values.ts';
-import { groupBy } from '../../support/group-by.ts';
 import type { Findings } from '../core/findings.ts';
 import { hasFinalMarks, isMarkedFinal } from '../core/operations/final-reads.ts';
 import { endOf, startOf } from '../core/operations/precedence.ts';
@@ -127,7 +126,7 @@ export class Ledger {
     const paid: Fields[] = [];
     const listed = new Set<Payment>();
     const byId = new Map<unknown, Payment>();
-    for (const [payment, own] of groupBy(rows, (one) => one.payment)) {
+    for (const [payment, own] of Map.groupBy(rows, (one) => one.payment)) {
       const live = own.filter(({ status }) => status !== 'failed').length;
       // An accepted payment must be listed, whatever has become of it.
       let accepted = payment.provenBy === undefined ? payment.acceptedBy : undefined;

@@ -4,7 +4,6 @@ import { isErrorAmong } from '../../history/error-names.ts';
 import type { Invocation } from '../../history/history.ts';
 import { cite, sentence } from '../../history/text/sentence.ts';
 import type { Fields } from '../../history/text/values.ts';
-import { groupBy } from '../../support/group-by.ts';
 import type { Findings } from '../core/findings.ts';
 import { endOf, startOf } from '../core/operations/precedence.ts';
 import { unitsOf } from './amounts.ts';
@@ -31,15 +30,18 @@ type RefundsOf = ReadonlyMap<Payment | undefined, readonly (readonly Invocation[
 export function checkRefundsAndOrders(charges: Ledger, refunds: Ledger, isPrefix: boolean, findings: Findings): void {
   const chargeOf = (refund: Invocation): Payment | undefined =>
     charges.requested(askedIn(refund)['account'], askedIn(refund)['charge'] ?? null, refund.invoke);
-  const possible = refunds.payments.flatMap((refund) => [...groupBy(undeclinedCausesOf(refund), chargeOf)]);
+  const possible = refunds.payments.flatMap((refund) => [...Map.groupBy(undeclinedCausesOf(refund), chargeOf)]);
   const refundsOf: RefundsOf = new Map(
-    [...groupBy(possible, ([charge]) => charge)].map(([charge, own]) => [charge, own.map(([, attempts]) => attempts)]),
+    [...Map.groupBy(possible, ([charge]) => charge)].map(([charge, own]) => [
+      charge,
+      own.map(([, attempts]) => attempts),
+    ]),
   );
   const termsOf = (attempt: Invocation): unknown => {
     const { account, amount, currency } = askedIn(attempt);
     return [account, amount, currency, chargeOf(attempt)?.key];
   };
-  const proven = groupBy(provenIn(refunds.payments, termsOf), ({ attempt }) => chargeOf(attempt));
+  const proven = Map.groupBy(provenIn(refunds.payments, termsOf), ({ attempt }) => chargeOf(attempt));
   for (const [charge, own] of proven)
     if (charge !== undefined || !isPrefix) checkRefunds(charge, own, isPrefix ? undefined : charges, findings);
   if (isPrefix && refunds.payments.length > 0) return;
@@ -181,7 +183,7 @@ function checkOrders(
 ): void {
   const purchase = ({ attempt, payment }: Proven): Fields => purchaseOf(attempt, payment);
   const ordered = charges.filter((charge) => (purchase(charge)['order'] ?? '') !== '');
-  for (const alike of groupBy(ordered, (charge) => canonicalText(purchase(charge))).values())
+  for (const alike of Map.groupBy(ordered, (charge) => canonicalText(purchase(charge))).values())
     alike.forEach((charge, i) => {
       const other = alike.find((one, j) => j < i && !mayPrecede(one, charge) && !mayPrecede(charge, one));
       if (other === undefined) return;

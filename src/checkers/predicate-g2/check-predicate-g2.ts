@@ -2,7 +2,6 @@ import { identityOf } from '../../history/canonical.ts';
 import type { History, Invocation } from '../../history/history.ts';
 import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
 import { isPair } from '../../history/text/values.ts';
-import { groupBy } from '../../support/group-by.ts';
 import { Findings } from '../core/findings.ts';
 import { invalidValue, resultOf } from '../core/operations/values.ts';
 import type { Verdict } from '../core/verdict.ts';
@@ -21,7 +20,7 @@ const LEVELS: WorkloadLevels = { workload: 'g2', forbiddenBy: ['serializable'] }
  */
 export function checkPredicateG2(history: History, level = 'serializable'): Verdict {
   const requested = parseWorkloadLevel(LEVELS, level);
-  const byPair = (some: readonly Invocation[]) => [...groupBy(some, (one) => identityOf(keyOf(one))).values()];
+  const byPair = (some: readonly Invocation[]) => [...Map.groupBy(some, (one) => identityOf(keyOf(one))).values()];
   const pairs = byPair(history.of('insert'));
   const successes = history.of('insert').filter(({ outcome }) => outcome === 'ok');
   const findings = new Findings();

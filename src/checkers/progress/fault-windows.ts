@@ -3,7 +3,6 @@ import { errorName } from '../../history/error-names.ts';
 import { faultEventOf, type FaultInterval, pairFaults } from '../../history/fault-intervals.ts';
 import { isMarker, readFaultNames } from '../../history/fault-names.ts';
 import type { LoggedAttempt, OutcomeLog } from '../../history/outcome-log.ts';
-import { groupBy } from '../../support/group-by.ts';
 import { is, type Schema } from '../../support/options.ts';
 
 /** Selects which operations count as progress, and which failures count as valid answers. */
@@ -63,7 +62,7 @@ export function windowsOf(log: OutcomeLog, options: ProgressOptions): Windows {
   const attempts = log
     .attempts()
     .filter(({ f }) => options.fs?.includes(f) !== false && declared.get(f)?.access !== 'local');
-  const byPhase = groupBy(attempts, ({ from }) => from);
+  const byPhase = Map.groupBy(attempts, ({ from }) => from);
   /** The window between two entries, by their positions. */
   const between = (first: number, last: number, fromNanos: number): FaultWindow => ({
     attempts: Array.from({ length: Math.max(0, last - first) }, (_, i) => byPhase.get(first + 1 + i) ?? []).flat(),
@@ -110,7 +109,7 @@ export function windowsOf(log: OutcomeLog, options: ProgressOptions): Windows {
 export function byOperation(
   attempts: readonly LoggedAttempt[],
 ): readonly (readonly [f: string, readonly LoggedAttempt[]])[] {
-  return [...groupBy(attempts, ({ f }) => f)].sort(([a], [b]) => (a < b ? -1 : 1));
+  return [...Map.groupBy(attempts, ({ f }) => f)].sort(([a], [b]) => (a < b ? -1 : 1));
 }
 
 /** The time of the first answer in a window; undefined if there is none. */

@@ -1,6 +1,5 @@
 import type { History, Invocation } from '../../history/history.ts';
 import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
-import { groupBy } from '../../support/group-by.ts';
 import { checkOptions, is } from '../../support/options.ts';
 import { NANOS_PER_MICRO } from '../../support/units.ts';
 import { isAnswered, isServedWell } from '../availability/answers.ts';
@@ -141,7 +140,7 @@ function endsWell(history: History, finalIndex: number, objective: Objective): b
     );
   }
   const topology = readTopology(history);
-  const clients = groupBy(history.invocations, ({ invoke: { process } }) =>
+  const clients = Map.groupBy(history.invocations, ({ invoke: { process } }) =>
     topology === undefined ? process : clientOf(topology, process),
   );
   const last = [...clients.values()].flatMap((own) =>

@@ -2,7 +2,6 @@ import { classOf, type OperationClass } from '../../history/declarations.ts';
 import type { History, Invocation } from '../../history/history.ts';
 import { show } from '../../history/history-error.ts';
 import { cite, sentence } from '../../history/text/sentence.ts';
-import { groupBy } from '../../support/group-by.ts';
 import { isAnswered } from '../availability/answers.ts';
 import { readCore } from '../core/cluster/core.ts';
 import { finalInvocations } from '../core/cluster/phases.ts';
@@ -76,7 +75,7 @@ export const RECOVERY: Guarantee = {
 
 /** Why a kind of final operation may stand for an outage: all that it got were failures that it does not declare. */
 function whyOnlyRefused(history: History): string | undefined {
-  for (const [f, own] of groupBy(finalInvocations(history), ({ invoke }) => invoke.f)) {
+  for (const [f, own] of Map.groupBy(finalInvocations(history), ({ invoke }) => invoke.f)) {
     const refused = own.find((one) => isAnswer(one.outcome, classOf(history, one)));
     if (refused === undefined || own.some((one) => isAnswered(history, one))) continue;
     return `every final ${f} failed, as with ${show(refused.completion!.error)}. If that is a normal response, add it to the operation's "rejections"`;
@@ -86,5 +85,8 @@ function whyOnlyRefused(history: History): string | undefined {
 
 function finalOperationsByClient(history: History): Iterable<readonly Invocation[]> {
   const topology = readTopology(history);
-  return groupBy(finalInvocations(history), ({ invoke }) => topology && clientOf(topology, invoke.process)).values();
+  return Map.groupBy(
+    finalInvocations(history),
+    ({ invoke }) => topology && clientOf(topology, invoke.process),
+  ).values();
 }

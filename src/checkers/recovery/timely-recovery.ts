@@ -1,7 +1,6 @@
 import { HistoryError } from '../../history/history-error.ts';
 import { type LoggedAttempt, OutcomeLog } from '../../history/outcome-log.ts';
 import { cite, sentence, type Sentence } from '../../history/text/sentence.ts';
-import { groupBy } from '../../support/group-by.ts';
 import { checkOptions, is } from '../../support/options.ts';
 import { NANOS_PER_MICRO } from '../../support/units.ts';
 import { type Anomaly, type Verdict, verdictOf } from '../core/verdict.ts';
@@ -139,7 +138,7 @@ function findLateness(
   const checkParts = (attempts: readonly LoggedAttempt[]): readonly Anomaly[] => {
     const late = byOperation(attempts).flatMap(([f, some]) => checkKind(f, some));
     if (late.length > 0) return late;
-    return [...groupBy(attempts, ({ node, client }) => node ?? client).values()].flatMap((some) => {
+    return [...Map.groupBy(attempts, ({ node, client }) => node ?? client).values()].flatMap((some) => {
       const { node, process } = some[0]!;
       return reportOutage(
         node === undefined ? sentence`operation by ${cite.client(process)}` : sentence`operation on ${cite.node(node)}`,

@@ -3,7 +3,6 @@ import type { History, Invocation } from '../../history/history.ts';
 import type { Operation, Process } from '../../history/operation.generated.ts';
 import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
 import { partitionPoint } from '../../support/binary-search.ts';
-import { getOrInsert } from '../../support/get-or-insert.ts';
 import { clientOf, readTopology } from '../core/cluster/topology.ts';
 import { Findings } from '../core/findings.ts';
 import type { Guarantee, Measure, Tradeoff } from '../core/guarantee.ts';
@@ -184,7 +183,7 @@ class SessionCheck {
 
   #versionOf({ key, value, register, write: writer, lastDelete }: TracedAccess, process: Process): Version {
     if (writer !== undefined)
-      return getOrInsert(this.#versions, writer, () => ({
+      return this.#versions.getOrInsertComputed(writer, () => ({
         key,
         value,
         writer,
@@ -195,15 +194,15 @@ class SessionCheck {
     const unwritten = { key, value, writer, client: undefined, writtenAt: -1, writtenBy: -1 };
     // Two reads of an absent key may have seen different deletes, so each has its own version.
     if (lastDelete !== undefined) return { ...unwritten, writtenBy: acknowledgedAt(lastDelete) };
-    return getOrInsert(this.#versions, `${register} ${canonicalText(value)}`, () => unwritten);
+    return this.#versions.getOrInsertComputed(`${register} ${canonicalText(value)}`, () => unwritten);
   }
 
   #add(access: TracedAccess): void {
     const { operation, isRead, register } = access;
     const process = this.#firstProcesses.get(operation.invoke.process)!;
     const version = this.#versionOf(access, process);
-    const sessions = getOrInsert(this.#sessions, register, () => new Map<Process, Session>());
-    const own = getOrInsert(sessions, process, (): Session => ({
+    const sessions = this.#sessions.getOrInsertComputed(register, () => new Map<Process, Session>());
+    const own = sessions.getOrInsertComputed(process, (): Session => ({
       written: new Accesses(),
       read: new Accesses(),
       seen: new Map(),
@@ -212,7 +211,7 @@ class SessionCheck {
     if (operation.outcome !== 'ok') return;
     if (!isRead) return own.written.add(operation.invoke.index, version);
     const read = { index: resultOf(operation).index, process };
-    const seen = getOrInsert(this.#seen, process, (): Seen => new Map());
+    const seen = this.#seen.getOrInsertComputed(process, (): Seen => new Map());
     this.#compareWithOwn(read, version, own);
     this.#compareWithWriters(read, version, sessions, seen);
     own.read.add(read.index, version);

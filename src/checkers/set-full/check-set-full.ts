@@ -3,7 +3,6 @@ import type { History, Invocation } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.generated.ts';
 import { operationNoun } from '../../history/text/operation-sentence.ts';
 import { type Citable, cite, type Sentence, sentence } from '../../history/text/sentence.ts';
-import { getOrInsert } from '../../support/get-or-insert.ts';
 import { NANOS_PER_MILLI } from '../../support/units.ts';
 import { HINT_ON_FAIL } from '../core/describe.ts';
 import { Findings } from '../core/findings.ts';
@@ -130,7 +129,7 @@ class SetCheck implements IncrementalCheck {
       counts.checkedElements++;
       if (missed === undefined) continue;
       const final = missed.latest === unmarkedFinal?.invoke ? unmarkedFinal : missed.final;
-      if (final !== undefined) getOrInsert(lost, final, () => []).push(element);
+      if (final !== undefined) lost.getOrInsertComputed(final, () => []).push(element);
       else {
         counts.staleElements++;
         const millis = Math.ceil((missed.latest.time - proofNanos) / NANOS_PER_MILLI);

@@ -2,7 +2,6 @@ import { identityOf } from '../../history/canonical.ts';
 import type { History, Invocation } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.generated.ts';
 import { partitionPoint } from '../../support/binary-search.ts';
-import { groupBy } from '../../support/group-by.ts';
 import {
   type Access,
   type Entry,
@@ -117,7 +116,7 @@ export function findStaleReads(
     ? rankByVersion(history, operations)
     : rankByRealTime(history, operations, effectBy === 'read');
   const [versions, micros] = 'versions' in bound ? [bound.versions, -Infinity] : [0, bound.micros];
-  const byKey = groupBy(writes, ({ key }) => key);
+  const byKey = Map.groupBy(writes, ({ key }) => key);
   const floors = new Map([...byKey].map(([key, all]) => [key, floorsOf(all, versions)]));
   /** For each key, the last read that was within the bound and returned a write older than the bound. */
   const settled = new Map<unknown, RankedRead>();

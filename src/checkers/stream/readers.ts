@@ -3,7 +3,6 @@ import type { History, Invocation } from '../../history/history.ts';
 import type { Process } from '../../history/operation.generated.ts';
 import { cite, sentence, type Sentence } from '../../history/text/sentence.ts';
 import { isFields } from '../../history/text/values.ts';
-import { groupBy } from '../../support/group-by.ts';
 import type { Findings } from '../core/findings.ts';
 import { finalReads } from '../core/operations/final-reads.ts';
 import { endOf, startOf } from '../core/operations/precedence.ts';
@@ -85,7 +84,7 @@ export class Readers {
   /** @throws HistoryError for a publish without an item, or a fetch with an invalid position or result */
   constructor(history: History, atLeastOnce: boolean, findings: Findings) {
     this.#findings = findings;
-    this.#publishes = groupBy(history.of('publish'), ({ invoke }) => {
+    this.#publishes = Map.groupBy(history.of('publish'), ({ invoke }) => {
       if ((invoke.value ?? null) === null) throw invalidValue(invoke, 'an item other than null');
       return identityOf(invoke.value);
     });

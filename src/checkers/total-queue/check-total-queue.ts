@@ -5,7 +5,6 @@ import { HistoryError, show } from '../../history/history-error.ts';
 import type { Operation } from '../../history/operation.generated.ts';
 import { countOf } from '../../history/text/plain-text.ts';
 import { cite, sentence, type Sentence } from '../../history/text/sentence.ts';
-import { getOrInsert } from '../../support/get-or-insert.ts';
 import { checkOptions, is } from '../../support/options.ts';
 import { HINT_ON_FAIL } from '../core/describe.ts';
 import { Findings, withEvidence } from '../core/findings.ts';
@@ -157,7 +156,7 @@ class QueueCheck implements IncrementalCheck {
     const item = this.#items.get(identityOf(value));
     if (item?.deliver(delivery) !== true) return this.#reportImpossible(value, delivery, item);
     if (!this.#atLeastOnce) return;
-    const receipts = getOrInsert(this.#receipts, item, () => new Receipts());
+    const receipts = this.#receipts.getOrInsertComputed(item, () => new Receipts());
     const { ack } = receipts;
     receipts.deliver(delivery);
     if (ack !== undefined && endOf(ack) < startOf(delivery))

@@ -11,7 +11,6 @@ import { SCHEDULE_PARTS } from '../../nemesis/schedules/catalogue.ts';
 import { formatTable, wrapLine } from '../../report/reporters/text/table.ts';
 import { withCap } from '../../report/reporters/text/words.ts';
 import { SIMULATED_STORES } from '../../services/stores/catalogue.ts';
-import { groupBy } from '../../support/group-by.ts';
 import { parseName } from '../../support/unknown-name-error.ts';
 import type { CommandDefinition } from '../command.ts';
 import { isSourceFile } from '../options/find-modules.ts';
@@ -59,7 +58,7 @@ function allIncidents(systems: readonly System[]): readonly Scenario[] {
 }
 
 function distinct<T extends { readonly name: string }>(items: readonly T[]): readonly T[] {
-  return [...groupBy(items, ({ name }) => name).values()].map(([first]) => first!);
+  return [...Map.groupBy(items, ({ name }) => name).values()].map(([first]) => first!);
 }
 
 function describeAll(systems: readonly System[], all: readonly System[]): object {

@@ -38,7 +38,7 @@ export const TOOL_OPTIONS = {
   }),
   nodeBinary: text(
     '--node-binary <path>',
-    'Node executable for the second process (default: this one, then each of node20, node22 … on the PATH)',
+    'Node executable for the second process (default: this one, then each of node26, node27 … on the PATH)',
   ),
   markdown: text('--markdown <file>', 'write the tables as a Markdown page'),
   ranges: integerOption('--ranges <n>', 'number of seed ranges in which each variant must be detected', 1_000),

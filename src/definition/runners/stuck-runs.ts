@@ -7,7 +7,6 @@ import { STUCK, type Stuck, type WaitingTask } from '../../history/observations.
 import type { Phases } from '../../simulation/phases.ts';
 import type { Simulation } from '../../simulation/simulation.ts';
 import { serverWaits, waitGraph } from '../../simulation/wait-graph.ts';
-import { groupBy } from '../../support/group-by.ts';
 import { NANOS_PER_MICRO } from '../../support/units.ts';
 import type { Claim } from '../systems/claim.ts';
 
@@ -104,7 +103,7 @@ export class StuckWatch {
 
   /** The operations since each client's last answer, for the clients that have tried in vain since `sinceNanos`. */
   #unanswered(history: History, sinceNanos: number): readonly Invocation[] {
-    const byClient = groupBy(history.invocations, (invocation) => Cluster.of(history)?.clientOf(invocation));
+    const byClient = Map.groupBy(history.invocations, (invocation) => Cluster.of(history)?.clientOf(invocation));
     return [...byClient.values()].flatMap((own) => {
       const last = own.findLastIndex(({ invoke, outcome }) =>
         isAnswer(outcome, this.#claim.operations[invoke.f] ?? {}),

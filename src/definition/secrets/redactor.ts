@@ -2,7 +2,6 @@ import { parseJson, stringifyJson } from '../../history/json/exact-json.ts';
 import type { OutputLine } from '../../history/text/output-lines.ts';
 import { attempt } from '../../support/attempt.ts';
 import { partitionPoint } from '../../support/binary-search.ts';
-import { groupBy } from '../../support/group-by.ts';
 import { ErrorWithLogs } from '../error-with-logs.ts';
 import { findNamedValues, findNestedValues, findRedisResults } from './named-values.ts';
 import {
@@ -79,7 +78,7 @@ export class Redactor {
 
   /** Like `learn`, for the values that are on a later line of a log than their name. */
   learnAcrossLines(output: readonly OutputLine[]): this {
-    const logs = [...groupBy(output, ({ node, stream }) => `${node} ${stream}`).values()];
+    const logs = [...Map.groupBy(output, ({ node, stream }) => `${node} ${stream}`).values()];
     return this.learn(
       logs.map((lines) =>
         lines

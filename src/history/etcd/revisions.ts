@@ -1,7 +1,6 @@
 // Every response names the store's revision, and every change raises that by one. So the responses tell what each key
 // was like at each revision, except where a request without a response may have changed it.
 import { partitionPoint } from '../../support/binary-search.ts';
-import { groupBy } from '../../support/group-by.ts';
 import { type EtcdAction, type EtcdRequest, type EtcdRow, isEtcdChange, performedBy } from './requests.ts';
 
 /** A key after a change. A missing key has the revision and version 0. */
@@ -66,7 +65,7 @@ export class EtcdRevisions {
       if (revokes !== undefined && response?.revision !== undefined)
         this.#revoked.set(revokes, Math.min(response.revision, this.revokedAt(revokes)));
     }
-    this.#undated = groupBy(
+    this.#undated = Map.groupBy(
       requests.flatMap((request) => this.undatedChangesOf(request)),
       ({ key }) => key,
     );
@@ -77,7 +76,7 @@ export class EtcdRevisions {
     });
     this.#acknowledged = [...new Set(dated.map(({ at }) => at))].sort((a, b) => a - b);
     const rows = requests.flatMap(performedBy).flatMap(({ result }) => result.rows);
-    const sightings = groupBy(rows, ({ key, revision }) => `${revision} ${key}`);
+    const sightings = Map.groupBy(rows, ({ key, revision }) => `${revision} ${key}`);
     const seen = [...sightings.values()].flatMap((alike) => this.#putBehind(alike));
     for (const { at, action } of [...dated, ...seen].sort((a, b) => a.at - b.at)) {
       const after = keyAfter(action, at, this.keyAt(action.key, at, at - 1));

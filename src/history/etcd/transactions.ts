@@ -1,4 +1,3 @@
-import { groupBy } from '../../support/group-by.ts';
 import type { Fields } from '../text/values.ts';
 import { whyWrongReply } from './replies.ts';
 import {
@@ -73,7 +72,7 @@ class Translation {
     const conditions = requests.flatMap((request) => request.conditions);
     this.#counted = new Set(conditions.filter(({ field }) => field === 'version').map(({ key }) => key));
     const actions = requests.flatMap(({ onSuccess, onFailure }) => [...onSuccess, ...onFailure]);
-    this.#puts = groupBy(
+    this.#puts = Map.groupBy(
       actions.filter((action) => action.type === 'put'),
       ({ key }) => key,
     );
@@ -165,7 +164,7 @@ class Translation {
       const revision = request.response?.revision;
       if (revision !== undefined) shown.add(revision).add(revision - Number(performedBy(request).some(isEtcdChange)));
     }
-    const requestsAt = groupBy(this.#requests, ({ request }) => request.response?.revision);
+    const requestsAt = Map.groupBy(this.#requests, ({ request }) => request.response?.revision);
     const sorted = [...shown].sort((a, b) => a - b);
     return sorted.flatMap((revision, i) => {
       const gaps = this.#revisions.gapsUpTo(revision);

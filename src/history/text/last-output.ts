@@ -1,5 +1,4 @@
 import { stripVTControlCharacters } from 'node:util';
-import { groupBy } from '../../support/group-by.ts';
 import type { OutputLine } from './output-lines.ts';
 import { clipped } from './plain-text.ts';
 
@@ -53,7 +52,7 @@ export function excerptOf(output: string, maxLastLines: number = MAX_LINES): rea
 export function formatOutput(all: readonly Line[], isLabelled = true): string {
   const hasError = (lines: readonly Line[]): boolean => lines.some(({ text }) => isErrorLine(text));
   const later = all.filter(({ micros }) => micros >= 0);
-  const hosts = [...groupBy(hasError(later) ? later : all, ({ node }) => node)];
+  const hosts = [...Map.groupBy(hasError(later) ? later : all, ({ node }) => node)];
   if (hosts.length === 0) return '';
   const lines = hosts.flatMap(([node, own]) =>
     excerptOf(own.map(({ text }) => text).join('\n'), Math.ceil(MAX_LINES / hosts.length)).map((text) =>

@@ -1,4 +1,3 @@
-import { groupBy } from 'capcheck/unstable/checkers';
 import { LARGE_MODEL_SHARES, PARTITION_2016 } from 'capcheck/unstable/parts';
 import {
   addClients,
@@ -32,7 +31,7 @@ export const DYNAMODB: DefinedSystem = defineSystem({
   phases: PHASES,
   /** A majority of the servers in every region must recover. */
   drawCore: (random, { servers }) =>
-    [...groupBy(servers, ({ region }) => region).values()].flatMap((members) =>
+    [...Map.groupBy(servers, ({ region }) => region).values()].flatMap((members) =>
       random
         .shuffle(members)
         .slice(0, (members.length >> 1) + 1)
@@ -92,6 +91,6 @@ function buildDynamodb(simulation: Simulation, plan: SystemPlan): void {
 }
 
 function regionsOf({ servers }: Topology): Regions {
-  const byRegion = groupBy(servers, ({ region }) => region);
+  const byRegion = Map.groupBy(servers, ({ region }) => region);
   return Object.fromEntries([...byRegion].map(([region, members]) => [region, members.map(({ name }) => name)]));
 }

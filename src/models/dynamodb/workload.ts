@@ -1,4 +1,3 @@
-import { groupBy } from 'capcheck/unstable/checkers';
 import {
   buildTopology,
   type DrawnOperation,
@@ -100,7 +99,7 @@ export const WORKLOAD: SystemWorkload = { name: 'dynamodb', ...VOCABULARY, guara
 function generator(random: Random, { topology, count }: RunOutline): SystemGenerator {
   // Pair up each server's clients. Partners share lists and a session, so they must be in the same region.
   const partners = new Map<string, string>();
-  for (const local of groupBy(topology.clients, ({ home }) => home).values())
+  for (const local of Map.groupBy(topology.clients, ({ home }) => home).values())
     for (let i = 0; i < local.length; i += 2) partners.set(local[i]!.name, (local[i + 1] ?? local[i]!).name);
   const clients = topology.clients.filter(({ name }) => partners.has(name));
   const written = new Map<string, number[]>(KEYS.map((key) => [key, []]));
@@ -144,7 +143,7 @@ function generator(random: Random, { topology, count }: RunOutline): SystemGener
     const isOfSecond = UNRETRIED.includes(f) || (f === 'get' && random.percent(50));
     return { client: isOfSecond ? partners.get(client)! : client, f, value };
   });
-  const byClient = groupBy(drawn, ({ client }) => client);
+  const byClient = Map.groupBy(drawn, ({ client }) => client);
   const paced = drawn.map(({ f, value, client }): GeneratedOperation => {
     const spreadMicros = Math.floor((4 * PHASES.quietMicros) / (byClient.get(client)?.length ?? 1));
     return [f, value, { client, thinkMicros: stagger(random, { burstPercent: 40, burstMicros: 2_000, spreadMicros }) }];

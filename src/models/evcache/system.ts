@@ -6,7 +6,6 @@ import {
   defineSystem,
   type SettingRanges,
 } from 'capcheck/unstable/simulation';
-import { groupBy } from 'capcheck/unstable/checkers';
 import { CLAIM } from './claim.ts';
 import { CacheClient } from './clients/client.ts';
 import { ORIGINAL } from './original.ts';
@@ -75,7 +74,7 @@ export const EVCACHE: DefinedSystem = defineSystem({
 });
 
 function supports({ topology }: Cluster): true | string {
-  for (const [name, servers] of groupBy(topology.servers, ({ region }) => region))
+  for (const [name, servers] of Map.groupBy(topology.servers, ({ region }) => region))
     if (new Set(servers.map(({ zone }) => zone)).size < JOURNAL_COPIES)
       return `a write needs ${JOURNAL_COPIES} zones of its region, but ${name} has fewer`;
   return true;

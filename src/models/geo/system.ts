@@ -1,4 +1,3 @@
-import { groupBy } from 'capcheck/unstable/checkers';
 import { LARGE_MODEL_SHARES, NEW_YEARS_EVE_2016, strandedServers } from 'capcheck/unstable/parts';
 import { type DefinedSystem, defineSystem } from 'capcheck/unstable/simulation';
 import { CLAIM } from './claim.ts';
@@ -28,7 +27,7 @@ export const GEO: DefinedSystem = defineSystem({
     topology.servers.every(({ region, quorum }) => quorum === region) || 'the quorum of each server must be its region',
   workload: WORKLOAD,
   server(host, { servers, topology }) {
-    const byRegion = groupBy(servers, (name) => topology.servers.find((server) => server.name === name)!.region);
+    const byRegion = Map.groupBy(servers, (name) => topology.servers.find((server) => server.name === name)!.region);
     const regions = [...byRegion].map(([name, own]) => new Region({ name, servers: own }));
     return new GeoServer({ host, regions });
   },

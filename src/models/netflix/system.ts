@@ -1,4 +1,3 @@
-import { groupBy } from 'capcheck/unstable/checkers';
 import { LARGE_MODEL_SHARES, NEW_YEARS_EVE_2016 } from 'capcheck/unstable/parts';
 import {
   addClients,
@@ -57,7 +56,7 @@ export const NETFLIX: DefinedSystem = defineSystem({
    * Picks the servers that must recover in each region: a gateway, a profile server, and enough replicas for a quorum.
    */
   drawCore(random, { servers }) {
-    const core = [...groupBy(random.shuffle(servers), ({ region }) => region).values()].flatMap((own) => {
+    const core = [...Map.groupBy(random.shuffle(servers), ({ region }) => region).values()].flatMap((own) => {
       const replicas = own.filter(({ votes }) => !votes);
       const profileServers = replicas.filter((server) => !hasOnlyUsers(server));
       const quorum = [...profileServers.slice(0, 1), ...replicas.filter(hasOnlyUsers), ...profileServers.slice(1)];

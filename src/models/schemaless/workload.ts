@@ -1,4 +1,3 @@
-import { groupBy } from 'capcheck/unstable/checkers';
 import {
   buildTopology,
   type DrawnOperation,
@@ -45,7 +44,7 @@ export function drawTopology(random: Random): Topology {
 /** Names of the storage servers by cluster, leaders first. */
 export function clustersOf({ servers }: Topology): readonly (readonly string[])[] {
   const storage = servers.filter(({ votes }) => votes);
-  return [...groupBy(storage, ({ quorum }) => quorum).values()].map((members) => members.map(({ name }) => name));
+  return [...Map.groupBy(storage, ({ quorum }) => quorum).values()].map((members) => members.map(({ name }) => name));
 }
 
 const SECOND_MICROS = 1_000_000;

@@ -18,7 +18,6 @@ import {
   type Settings,
   type Topology,
 } from 'capcheck/unstable/simulation';
-import { groupBy } from 'capcheck/unstable/checkers';
 import { CLAIM } from './claim.ts';
 import { Device } from './clients/device.ts';
 import { ORIGINAL } from './original.ts';
@@ -104,7 +103,7 @@ function supports({ topology, settings }: Cluster): true | string {
   const homeless = topology.clients.find(({ quorum }) => quorum === undefined);
   if (homeless !== undefined) return `${homeless.name} needs a "quorum" that specifies its user's shard`;
   const limits = numericSettings(['sessionsAtOnce', 'connectionsPerSecond'], settings);
-  for (const [region, { length: devices }] of groupBy(topology.clients, (client) => client.region)) {
+  for (const [region, { length: devices }] of Map.groupBy(topology.clients, (client) => client.region)) {
     const { length: servers } = topology.servers.filter((server) => CHAT.has(server) && server.region === region);
     if (devices > servers * limits.sessionsAtOnce)
       return `${region} has ${devices} devices, but its chat servers have room for ${servers * limits.sessionsAtOnce} (sessionsAtOnce)`;

@@ -3,7 +3,6 @@ import type { Link } from '../../simulation/network.ts';
 import type { Node } from '../../simulation/node.ts';
 import type { Simulation } from '../../simulation/simulation.ts';
 import type { Topology } from '../../simulation/topology.ts';
-import { groupBy } from '../../support/group-by.ts';
 import type { Random } from '../../workloads/random.ts';
 import { type FaultDefinition, needsEvent, type RecordedFault } from '../fault-definition.ts';
 import { CLIENTS, type Grudge, type PartitionShape } from '../partition-shapes.ts';
@@ -260,7 +259,7 @@ function withClients(simulation: Simulation, server: string): readonly string[] 
 /** The grudge as text. Servers that are cut off from the same senders are listed together. */
 export function grudgeText(value: unknown, { servers, serverCount }: Omit<RecordedFault, 'who' | 'resolved'>): string {
   const grudge = Object.entries<unknown>(Object(value)).sort(([a], [b]) => (a < b ? -1 : 1));
-  const sides = groupBy(
+  const sides = Map.groupBy(
     grudge.filter(([, unheard]) => [unheard].flat().length > 0),
     ([, unheard]) => servers([unheard].flat().map(String).sort()),
   );

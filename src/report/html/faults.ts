@@ -9,7 +9,6 @@ import type { FaultDefinition, FaultFields } from '../../nemesis/fault-definitio
 import { findFault } from '../../nemesis/faults/catalogue.ts';
 import { grudgeText } from '../../nemesis/faults/partition.ts';
 import type { Topology } from '../../simulation/topology.ts';
-import { groupBy } from '../../support/group-by.ts';
 
 /** The entry of the heal, if there is one. */
 export function healOf(history: History): Operation | undefined {
@@ -115,7 +114,7 @@ export function describeClientView(
   const unnoticed = faultEffects.filter(({ effect }) => effect === 'none');
   const remark = unnoticed.length === 0 ? '' : ` (no effect on errors or latency: ${list(unnoticed)})`;
   return [
-    ...[...groupBy(errorsWithoutFaults, ({ f }) => f)].map(
+    ...[...Map.groupBy(errorsWithoutFaults, ({ f }) => f)].map(
       ([f, errors]) => `${f} failed without any fault: ${errorsText(errors)}`,
     ),
     ...(faultEffects.length === 0 ? [] : [`injected ${list(faultEffects)}${remark}`]),

@@ -17,7 +17,6 @@ import type {
 import { subjectKey } from '../../search/plans/setting.ts';
 import type { PlanSize } from '../../search/shrink/shrunk-from.ts';
 import { isExampleOf } from '../../search/shrink/signature.ts';
-import { groupBy } from '../../support/group-by.ts';
 import { casePageName } from '../html/page-names.ts';
 import { describeGroup } from './text/failure-text.ts';
 import { nameSetting } from './text/reproduce.ts';
@@ -50,7 +49,7 @@ export function reportOnConsole(
   const notes = systems.map(({ score }) => (isVerbose ? [] : notesOf(score)));
   const isSingle = systems.length === 1;
   const overview = systems.flatMap((system, i) => [...summarize(system, summary), ...(isSingle ? [] : notes[i]!)]);
-  const everyRun = [...groupBy(failures, ({ reproduce }) => reproduce).values()].flatMap(describeRun);
+  const everyRun = [...Map.groupBy(failures, ({ reproduce }) => reproduce).values()].flatMap(describeRun);
   const details = isVerbose
     ? [...scorecards, ...everyRun]
     : describeExamples(summary, known, isSingle ? notes[0]! : []);

@@ -9,7 +9,6 @@ import type {
   SettingScore,
 } from '../../search/campaign/summary.ts';
 import { settingKey, settingOf, subjectKey } from '../../search/plans/setting.ts';
-import { groupBy } from '../../support/group-by.ts';
 import { describeGroup, titleOf } from './text/failure-text.ts';
 import { nameSetting } from './text/reproduce.ts';
 import { noteLines, notesOf } from './text/scorecard.ts';
@@ -51,7 +50,7 @@ export function reportAsJunit(summary: CampaignSummary): string {
 
 function composeSuites(summary: CampaignSummary): readonly Suite[] {
   const { settings, failures, broken, canary, parts } = summary;
-  const brokenRuns = groupBy(broken, ({ request }) => settingKey(settingOf(request)));
+  const brokenRuns = Map.groupBy(broken, ({ request }) => settingKey(settingOf(request)));
   const checked = settings.map((scored): Suite => {
     const own = brokenRuns.get(settingKey(scored.setting)) ?? [];
     brokenRuns.delete(settingKey(scored.setting));

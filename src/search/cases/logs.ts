@@ -4,13 +4,12 @@ import { excerptOf, formatLastLines, formatOutput, isErrorLine } from '../../his
 import { formatLogLine, type OutputLine } from '../../history/text/output-lines.ts';
 import { hostAskedIn } from '../../history/text/request-errors.ts';
 import { InvalidTestError } from '../../support/errors.ts';
-import { groupBy } from '../../support/group-by.ts';
 import { writeOwnFile } from '../../support/own-files.ts';
 import { makeFolderFor } from '../../support/write-atomically.ts';
 
 /** Writes a file for each host into the subfolder `logs`, and returns their paths. */
 export function writeLogs(directory: string, output: readonly OutputLine[]): readonly string[] {
-  return [...groupBy(output, ({ node }) => node)].map(([node, lines]) => {
+  return [...Map.groupBy(output, ({ node }) => node)].map(([node, lines]) => {
     const path = join(directory, 'logs', `${node}.log`);
     makeFolderFor(path);
     writeOwnFile(path, 'log', lines.map((line) => `${formatLogLine(line)}\n`).join(''));

@@ -99,8 +99,9 @@ async function inThreads(
 ): Promise<readonly LinearizabilityResult[]> {
   const pool = startThreads<PartRequest, LinearizabilityResult>(entryFile(PROGRAMS.partWorker), workers);
   try {
+    // Piscina's type for the list picks the wrong overload of `postMessage`.
     return await Promise.all(
-      parts.map(({ columns }) => pool.run({ ...request, columns }, { transferList: arraysOf(columns) })),
+      parts.map(({ columns }) => pool.run({ ...request, columns }, { transferList: arraysOf(columns) as never })),
     );
   } finally {
     await pool.close();

@@ -1,7 +1,6 @@
 import { eventsIn, type Plan } from '../../definition/plan.ts';
 import { scalarsOf } from '../../history/mentions.ts';
 import type { Topology } from '../../simulation/topology.ts';
-import { groupBy } from '../../support/group-by.ts';
 import { withoutServer } from './faults.ts';
 import { dropInChunks, type Droppable, type Pass, tryEach } from './pass.ts';
 
@@ -80,7 +79,7 @@ function planWithoutServer(plan: Plan, gone: string, homes: ReadonlySet<string>)
 /** Whether the servers that heal are a majority of the voters of each quorum. */
 function isCoreMajority({ core, topology }: Plan): boolean {
   const voters = topology.servers.filter(({ votes }) => votes);
-  return [...groupBy(voters, ({ quorum }) => quorum).values()].every(
+  return [...Map.groupBy(voters, ({ quorum }) => quorum).values()].every(
     (members) => 2 * members.filter(({ name }) => core?.includes(name) ?? true).length > members.length,
   );
 }

@@ -1,6 +1,5 @@
 import type { Plan } from '../../definition/plan.ts';
 import { scalarsOf } from '../../history/mentions.ts';
-import { groupBy } from '../../support/group-by.ts';
 import { afterDelay, type PlannedOperation } from '../../workloads/planned-operation.ts';
 import { type Best, dropInChunks, type Pass, tryEach } from './pass.ts';
 
@@ -86,7 +85,7 @@ export function keepOperations(
   { plan, timing, keepsStartTimes }: Best,
   isKept: (operation: PlannedOperation) => boolean,
 ): Plan {
-  const kept = [...groupBy(plan.operations, ({ client, phase }) => `${client} ${phase}`).values()].flatMap(
+  const kept = [...Map.groupBy(plan.operations, ({ client, phase }) => `${client} ${phase}`).values()].flatMap(
     (sequence) => {
       let previous: PlannedOperation | undefined;
       let droppedMicros = 0;

@@ -1,7 +1,6 @@
 import type { Plan } from '../../definition/plan.ts';
 import type { Fault } from '../../nemesis/faults/catalogue.ts';
 import type { PriorityPlan } from '../../simulation/link-priorities.ts';
-import { groupBy } from '../../support/group-by.ts';
 import { MICROS_PER_SECOND } from '../../support/units.ts';
 import { afterDelay, type PlannedOperation } from '../../workloads/planned-operation.ts';
 import { invocationMicros, keepOperations } from './operations.ts';
@@ -118,7 +117,7 @@ function squeeze(fromMicros: number, toMicros: number, leftMicros: number): Move
 
 function moved({ plan, timing }: Best, move: Move): Plan {
   const thinkMicros = new Map<number, number>();
-  for (const sequence of groupBy(plan.operations, ({ client }) => client).values()) {
+  for (const sequence of Map.groupBy(plan.operations, ({ client }) => client).values()) {
     let endMicros: number | null = 0;
     for (const { id, phase } of sequence) {
       const span = timing.get(id);

@@ -2,7 +2,6 @@ import type { Claim } from '../../definition/systems/claim.ts';
 import { defineSystem } from '../../definition/systems/define-system.ts';
 import type { PartResult, Runner, System } from '../../definition/systems/system.ts';
 import { DEFAULT_PRESET } from '../../nemesis/fault-names.ts';
-import { groupBy } from '../../support/group-by.ts';
 import { UnknownNameError } from '../../support/unknown-name-error.ts';
 import { noUnexpectedExit } from '../definition/servers/no-unexpected-exit.ts';
 import { describeTest, SERVER_OBSERVATIONS } from '../definition/tests/describe-test.ts';
@@ -103,7 +102,7 @@ function resultsByCombination(analysis: TestAnalysis): readonly PartResult[] {
   const isOwn = coveredBy(copies.map(({ scope }) => scope));
   const isFinished = coveredBy(describeGaps(analysis).length === 0 ? copies.map(({ scope }) => scope) : []);
   const nameOf = ({ trial }: TrialComparison): string => nameCombination(operationsOf(trial.experiment));
-  const byName = groupBy(compared, nameOf);
+  const byName = Map.groupBy(compared, nameOf);
   const acceptedIn = ({ trial, accepted }: TrialComparison): readonly string[] => {
     const parts = accepted.flatMap(splitByField);
     const known = knownAmong(parts, trial, baseline);
@@ -113,7 +112,7 @@ function resultsByCombination(analysis: TestAnalysis): readonly PartResult[] {
     ...combinationsOf({ operations: selection.operations }).filter((names) => isOwn(names) || !isSelected(names)),
     ...causes.flat().map(({ trial }) => operationsOf(trial.experiment)),
   ];
-  return [...groupBy(listed, nameCombination)].map(([name, [names]]) => ({
+  return [...Map.groupBy(listed, nameCombination)].map(([name, [names]]) => ({
     name,
     isTested: isFinished(names!),
     trials: byName.get(name)?.length ?? 0,

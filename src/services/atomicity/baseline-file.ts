@@ -4,7 +4,6 @@ import { extname } from 'node:path';
 import { variantName } from '../../definition/export-names.ts';
 import { isPlainObject } from '../../history/canonical.ts';
 import { ModuleError } from '../../support/errors.ts';
-import { groupBy } from '../../support/group-by.ts';
 import { readText } from '../../support/read-text.ts';
 import { checkOptionNames, parseName } from '../../support/unknown-name-error.ts';
 import { writeAtomically } from '../../support/write-atomically.ts';
@@ -97,7 +96,7 @@ export function writeBaseline({ file, entries, columns = {} }: Baseline): void {
 }
 
 function storedDifferences(entries: readonly KnownDifference[]): readonly StoredDifference[] {
-  const groups = groupBy(entries, ({ operations, needsFault, needsFailure, table, damage, column, partial }) =>
+  const groups = Map.groupBy(entries, ({ operations, needsFault, needsFailure, table, damage, column, partial }) =>
     [operations, needsFault, needsFailure, table, damage, column === undefined, partial].join(),
   );
   return [...groups.values()].map((own) => {

@@ -11,7 +11,6 @@ import { patternOf } from '../../history/text/plain-text.ts';
 import { plainValue } from '../../history/text/values.ts';
 import { findFault } from '../../nemesis/faults/catalogue.ts';
 import { isCustomKind } from '../../nemesis/faults/custom.ts';
-import { groupBy } from '../../support/group-by.ts';
 import { NANOS_PER_MILLI } from '../../support/units.ts';
 
 const SLICE_NANOS = 100 * NANOS_PER_MILLI;
@@ -68,7 +67,7 @@ export function measureFaultEffects(history: History): readonly FaultEffect[] {
   const counted = faults.filter(
     (one) => recordedMiss(one) === undefined && (isCustomKind(one.kind) || !defined.includes(one.id)),
   );
-  return [...groupBy(counted, ({ kind }) => kind)].map(([kind, own]) => {
+  return [...Map.groupBy(counted, ({ kind }) => kind)].map(([kind, own]) => {
     if (explainsDisconnects(slices, own, disconnects)) return { kind, count: own.length, effect: 'errors' };
     const isCaused = (symptom: readonly boolean[]): boolean => {
       const during = slices.during(own, symptom);
@@ -171,7 +170,7 @@ function isMoreFrequent(sample: readonly boolean[], control: readonly boolean[])
  */
 function groupErrors(history: History, invocations: readonly Invocation[]): readonly (readonly Invocation[])[] {
   const failed = invocations.filter((one) => one.completion?.error !== undefined && !isAnswered(history, one));
-  const groups = groupBy(failed, (one) => patternOf(messageOf(one)));
+  const groups = Map.groupBy(failed, (one) => patternOf(messageOf(one)));
   return [...groups.values()].sort((a, b) => b.length - a.length);
 }
 

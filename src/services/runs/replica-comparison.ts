@@ -13,7 +13,6 @@ import type { Entry } from '../../checkers/core/operations/accesses.ts';
 import { identityOf } from '../../history/canonical.ts';
 import { History } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.generated.ts';
-import { groupBy } from '../../support/group-by.ts';
 import { jsonOf } from '../../support/json-data.ts';
 import { UnknownNameError } from '../../support/unknown-name-error.ts';
 import type { ValueCodec } from '../../workloads/padding.ts';
@@ -53,7 +52,7 @@ export function* compareReplicas(
     if (attempt === PAUSES_MILLIS.length) return reports;
     const stored = entriesOfReports([...reports.values()], copies).flat();
     if ([...reports.values()].every((report) => !('error' in report)) && agree(stored)) {
-      const byKey = groupBy(stored, ({ key }) => identityOf(key));
+      const byKey = Map.groupBy(stored, ({ key }) => identityOf(key));
       const isCurrent = (entry: Entry): boolean => agree([entry, ...(byKey.get(identityOf(entry.key)) ?? [])]);
       const outdated = finalReads.filter((read) => !entriesOfRead(read, copies).every(isCurrent));
       if (outdated.length === 0) return reports;
@@ -101,7 +100,7 @@ export async function readReplicas(reading: Reading, reads: readonly DrawnOperat
 
 function requireComparable(test: ServiceTest, reports: readonly ReplicaReport[]): void {
   const readable = reports.flatMap((report) => ('error' in report ? [] : [report]));
-  for (const [role, own] of groupBy(readable, (report) => report.role)) {
+  for (const [role, own] of Map.groupBy(readable, (report) => report.role)) {
     const functions = own.map(({ reads, state }) => [...reads.map(({ f }) => f), state !== undefined].join());
     if (new Set(functions).size > 1)
       throw invalidReplicas(test, role, 'must return the same functions for every host.');

@@ -3,7 +3,6 @@ import { clipped } from '../../history/text/plain-text.ts';
 import type { Host } from '../../simulation/host.ts';
 import type { Node, Place } from '../../simulation/node.ts';
 import type { Simulation } from '../../simulation/simulation.ts';
-import { groupBy } from '../../support/group-by.ts';
 import type { CallLayer } from '../definition/calls/call-layer.ts';
 import { httpProtocol } from '../definition/calls/http-protocol.ts';
 import type { Protocol } from '../definition/calls/protocol.ts';
@@ -205,7 +204,7 @@ export class SimulatedCluster {
     const locks = nodes
       .filter(({ isRunning }) => isRunning)
       .flatMap((node) => (this.#stores.get(node)?.describeLocks?.() ?? []).map((text) => `In ${node.name}, ${text}`));
-    const waiters = groupBy(nodes, ({ name, role }) => (role === 'client' ? 'Clients wait' : `${name} waits`));
+    const waiters = Map.groupBy(nodes, ({ name, role }) => (role === 'client' ? 'Clients wait' : `${name} waits`));
     const requests = [...waiters].flatMap(([subject, members]) => {
       const outgoing = members.flatMap(({ name }) => this.tcpOf(name).outgoing());
       return nodes.flatMap(({ name }) => {
@@ -332,7 +331,7 @@ function describeWait(own: Endpoint, server: Endpoint | undefined, protocol: Pro
  * cancel.
  */
 function listOf(waits: readonly string[]): string {
-  const distinct = [...groupBy(waits.toReversed(), (wait) => wait)].map(([wait, { length }]) =>
+  const distinct = [...Map.groupBy(waits.toReversed(), (wait) => wait)].map(([wait, { length }]) =>
     length === 1 ? wait : `${wait} on ${length} connections`,
   );
   const rest = distinct.length - MAX_REQUESTS;

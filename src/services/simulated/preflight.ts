@@ -9,7 +9,6 @@ import { HistoryError } from '../../history/history-error.ts';
 import { formatOutput } from '../../history/text/last-output.ts';
 import { hasPassed } from '../../support/deadline.ts';
 import { InvalidTestError, ModuleError } from '../../support/errors.ts';
-import { groupBy } from '../../support/group-by.ts';
 import { noUnexpectedExit } from '../definition/servers/no-unexpected-exit.ts';
 import { functionNameOf } from '../definition/tests/call-types.ts';
 import type { ServiceTest } from '../definition/tests/test.ts';
@@ -120,7 +119,9 @@ function isAnswered({ outcome, completion }: Invocation): boolean {
 function describeMajority({ invocations }: History): readonly string[] {
   const failed = invocations.filter((invocation) => !isAnswered(invocation));
   if (2 * failed.length <= invocations.length) return [];
-  const kinds = [...groupBy(failed, ({ invoke }) => invoke.f)].map(([f, all]) => `${f}: ${describeCommonError(all)}`);
+  const kinds = [...Map.groupBy(failed, ({ invoke }) => invoke.f)].map(
+    ([f, all]) => `${f}: ${describeCommonError(all)}`,
+  );
   return [`${failed.length} of ${invocations.length} operations failed. If that is expected, throw Refused.`, ...kinds];
 }
 

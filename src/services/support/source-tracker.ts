@@ -27,7 +27,7 @@ export class SourceTracker {
 
   /** The innermost line of the user's code on the stack, or else the one that started the current asynchronous work. */
   current(): string | undefined {
-    const site = callSites().find((each) => !isAwaiting(each) && this.#isUserFile(each.getFileName() ?? ''));
+    const site = callSites().find((each) => !each.isAsync() && this.#isUserFile(each.getFileName() ?? ''));
     return site === undefined ? this.#sources.get(executionAsyncResource()) : positionOf(site);
   }
 
@@ -35,9 +35,4 @@ export class SourceTracker {
   record(resource: object): void {
     this.#sources.set(resource, this.current());
   }
-}
-
-/** Whether the frame belongs to a function that awaits the running one. Node 20's types lack this method. */
-function isAwaiting(site: NodeJS.CallSite): boolean {
-  return (site as NodeJS.CallSite & { isAsync(): boolean }).isAsync();
 }

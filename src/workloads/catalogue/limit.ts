@@ -5,7 +5,6 @@ import { canonicalText } from '../../history/canonical.ts';
 import type { Invocation } from '../../history/history.ts';
 import { cite, sentence } from '../../history/text/sentence.ts';
 import { isFields, phrase } from '../../history/text/values.ts';
-import { groupBy } from '../../support/group-by.ts';
 import type { Workload } from '../workload.ts';
 import { checkWorkloadOptions } from './options.ts';
 
@@ -78,7 +77,7 @@ export function limit(options: LimitOptions = {}): Workload<{ take(request: Take
 
 function atMost(max: number): Guarantee {
   const distinct = (takes: readonly Invocation[]): readonly Invocation[] =>
-    [...groupBy(takes, (take) => canonicalText(takeOf(take).id)).values()].map(([first]) => first!);
+    [...Map.groupBy(takes, (take) => canonicalText(takeOf(take).id)).values()].map(([first]) => first!);
   return {
     name: 'within-limit',
     property: { name: 'consistency', of: 'the limit' },
@@ -91,7 +90,7 @@ function atMost(max: number): Guarantee {
     check(history) {
       const findings = new Findings();
       let keysAtLimit = 0;
-      const byKey = groupBy(history.of('take'), (take) => canonicalText(takeOf(take).key));
+      const byKey = Map.groupBy(history.of('take'), (take) => canonicalText(takeOf(take).key));
       for (const takes of byKey.values()) {
         const granted = distinct(takes.filter(({ outcome }) => outcome === 'ok'));
         if (granted.length >= max && distinct(takes).length > max) keysAtLimit++;

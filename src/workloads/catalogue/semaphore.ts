@@ -9,7 +9,6 @@ import type { Operation } from '../../history/operation.generated.ts';
 import { cite, sentence } from '../../history/text/sentence.ts';
 import { phrase } from '../../history/text/values.ts';
 import { InvalidTestError } from '../../support/errors.ts';
-import { groupBy } from '../../support/group-by.ts';
 import { MICROS_PER_MILLI, NANOS_PER_MICRO } from '../../support/units.ts';
 import type { Workload } from '../workload.ts';
 import { checkWorkloadOptions } from './options.ts';
@@ -117,7 +116,7 @@ function boundedHolders(permits: number, toleranceMillis: number, toleratedSteps
     anomalies: { 'too-many-holders': 'More holders were working at the same time than there are permits.' },
     check(history) {
       const steps = readSteps(history);
-      const tenures = [...groupBy(steps, ({ process, value }) => canonicalText([process, value])).values()].flatMap(
+      const tenures = [...Map.groupBy(steps, ({ process, value }) => canonicalText([process, value])).values()].flatMap(
         tenureOf,
       );
       const findings = new Findings();

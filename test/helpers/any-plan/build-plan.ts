@@ -8,7 +8,6 @@ import { behaviorOf, definitionOf, type Fault, FAULTS, isDiskDamage } from '../.
 import { whyInvalid } from '../../../src/nemesis/invalid-faults.ts';
 import type { Grudge } from '../../../src/nemesis/partition-shapes.ts';
 import type { Topology } from '../../../src/simulation/topology.ts';
-import { groupBy } from '../../../src/support/group-by.ts';
 import type { PlannedOperation } from '../../../src/workloads/planned-operation.ts';
 import { Random } from '../../../src/workloads/random.ts';
 import { clusterOf } from './cluster.ts';
@@ -52,7 +51,7 @@ function spreadOver(
 ): readonly PlannedOperation[] {
   const load = operations.filter(({ phase }) => phase === 'chaos');
   const periodOf = new Map(
-    [...groupBy(load, ({ client }) => client).values()].flatMap((own) =>
+    [...Map.groupBy(load, ({ client }) => client).values()].flatMap((own) =>
       own.map((operation, i) => [operation, periods[Math.ceil(((i + 1) * periods.length) / own.length) - 1]!] as const),
     ),
   );

@@ -1,7 +1,7 @@
 // A module of its own, so that the other nodes need no download.
 module raft-kv
 
-go 1.26
+go 1.27
 
 require (
 	go.etcd.io/raft/v3 v3.7.0

@@ -1,6 +1,5 @@
 import { classOf } from '../../../history/declarations.ts';
 import type { History, Invocation } from '../../../history/history.ts';
-import { groupBy } from '../../../support/group-by.ts';
 import { NANOS_PER_MICRO } from '../../../support/units.ts';
 import { hasOnlyReads, isAnswered, requestsOf } from '../../availability/answers.ts';
 import { MinoritySide } from '../../availability/minority-refuses.ts';
@@ -92,7 +91,7 @@ function countWith(invocations: readonly Invocation[], outcome: Invocation['outc
 function longestReturn(history: History, invocations: readonly Invocation[], cluster: Cluster): number | undefined {
   const finalIndex = finalPhaseStart(history) ?? Infinity;
   let longest: number | undefined;
-  for (const [client, own] of groupBy(invocations, (invocation) => cluster.clientOf(invocation))) {
+  for (const [client, own] of Map.groupBy(invocations, (invocation) => cluster.clientOf(invocation))) {
     // Time after the client is cut off again says nothing about this return.
     for (const { from, nanos, until } of returnsOf(client, cluster)) {
       const later = own.filter(

@@ -5,7 +5,6 @@ import { isLivelock, isStuckEvent } from '../../../history/observations.ts';
 import type { Operation } from '../../../history/operation.generated.ts';
 import { attempt } from '../../../support/attempt.ts';
 import { partitionPoint } from '../../../support/binary-search.ts';
-import { groupBy } from '../../../support/group-by.ts';
 import { IMPLICIT_LIVENESS } from '../../recovery/liveness.ts';
 import type { Guarantee } from '../guarantee.ts';
 import { INVARIANTS, isBrokenInvariant, NO_LIVELOCK } from '../implicit-guarantees.ts';
@@ -101,7 +100,7 @@ export function caveatsOf(history: History): readonly string[] {
     .nemesis()
     .flatMap(({ f, value }) => (f === 'caveats' && Array.isArray(value) ? value.map(String) : []));
   const thrown = history.operations.filter(({ error }) => typeof error === 'string' && CODING_ERROR.test(error));
-  const errors = [...groupBy(thrown, ({ f }) => f)].map(
+  const errors = [...Map.groupBy(thrown, ({ f }) => f)].map(
     ([f, [first]]) => `${f} ended with what looks like a coding error: ${first!.error as string}`,
   );
   return [...new Set([...recorded, ...errors])];

@@ -1,5 +1,4 @@
 import { clipped, countOf, countText, listText, MASK, partOf, patternOf } from '../../../history/text/plain-text.ts';
-import { groupBy } from '../../../support/group-by.ts';
 import type { OutcomeCount } from '../../availability/outcome-counts.ts';
 import type { Guarantee, Rate } from '../guarantee.ts';
 import { verdictOnRun, type Verdict, type VerdictKind } from '../verdict.ts';
@@ -90,7 +89,7 @@ export interface SkippedFault {
 
 /** One sentence for each reason, such as `skipped crash and pause: all nodes are stores`. */
 export function describeSkipped(skipped: readonly SkippedFault[] = []): readonly string[] {
-  return [...groupBy(skipped, ({ reason }) => reason)].map(
+  return [...Map.groupBy(skipped, ({ reason }) => reason)].map(
     ([reason, own]) => `skipped ${listText(own.map(({ kind }) => kind))}: ${reason}`,
   );
 }
@@ -122,9 +121,9 @@ const MAX_VALUES_KEPT = 5;
 export function mergeErrors<Count extends ErrorCount & { readonly f?: string }>(
   counts: readonly Count[],
 ): readonly Count[] {
-  const similar = groupBy(counts, ({ f = '', error }) => `${f} ${patternOf(error)}`);
+  const similar = Map.groupBy(counts, ({ f = '', error }) => `${f} ${patternOf(error)}`);
   return [...similar.values()]
-    .flatMap((alike) => [...groupBy(maskIds(alike), ({ error }) => error).values()])
+    .flatMap((alike) => [...Map.groupBy(maskIds(alike), ({ error }) => error).values()])
     .map((same) => ({ ...same[0]!, count: same.reduce((sum, { count }) => sum + count, 0) }))
     .sort((a, b) => b.count - a.count);
 }
@@ -157,7 +156,7 @@ const MAX_SHOWN_LENGTH = 60;
 /** Adds up the counts of equal calls, most frequent first. */
 export function mergeCalls(calls: readonly CallCount[]): readonly CallCount[] {
   const keyOf = ({ from, to, call }: CallCount): string => `${from} ${to} ${call}`;
-  return [...groupBy(calls, keyOf).values()]
+  return [...Map.groupBy(calls, keyOf).values()]
     .map((equal) => equal.reduce((a, b) => ({ ...a, count: a.count + b.count, failed: a.failed + b.failed })))
     .sort((a, b) => b.count - a.count || (keyOf(a) < keyOf(b) ? -1 : 1));
 }

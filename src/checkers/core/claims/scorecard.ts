@@ -1,6 +1,4 @@
 import { countOf, countText } from '../../../history/text/plain-text.ts';
-import { getOrInsert } from '../../../support/get-or-insert.ts';
-import { groupBy } from '../../../support/group-by.ts';
 import { addOutcomes } from '../../availability/outcome-counts.ts';
 import { addCounts } from '../counts.ts';
 import {
@@ -121,11 +119,14 @@ export class ScoreTally {
   add({ seed, claimResult, faults = [], reproduce }: ScoredRun): void {
     this.#runs++;
     for (const { verdict, ...guarantee } of claimResult.guarantees) {
-      getOrInsert(this.#guarantees, guarantee.name, () => new GuaranteeTally(guarantee)).add({ seed, verdict });
+      this.#guarantees.getOrInsertComputed(guarantee.name, () => new GuaranteeTally(guarantee)).add({ seed, verdict });
     }
     for (const measure of claimResult.tradeoffs) this.#addTradeoff(measure);
     // Group by the first line only. The rest quotes a log, which differs between runs.
-    const caveats = groupBy(claimResult.caveats ?? [], (text) => parseUsageNote(text)?.feature ?? text.split('\n')[0]!);
+    const caveats = Map.groupBy(
+      claimResult.caveats ?? [],
+      (text) => parseUsageNote(text)?.feature ?? text.split('\n')[0]!,
+    );
     for (const [key, texts] of caveats) {
       const known = this.#caveats.get(key);
       const first = known !== undefined && known.seed <= seed ? known : { text: texts[0]!, seed, reproduce };

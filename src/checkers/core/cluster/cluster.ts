@@ -1,5 +1,4 @@
 import type { History, Invocation } from '../../../history/history.ts';
-import { getOrInsert } from '../../../support/get-or-insert.ts';
 import {
   CLIENT_TOLERANCE,
   type FaultState,
@@ -61,8 +60,7 @@ export class Cluster {
   #isOnMinority(client: number, states: readonly FaultState[], demand: Demand, onlyListens: boolean): boolean {
     const home = this.topology.homes[client];
     if (home === undefined || states.length === 0) return false;
-    return getOrInsert(
-      this.#cutOff,
+    return this.#cutOff.getOrInsertComputed(
       `${onlyListens} ${reachOf(client, states)} ${this.#quorumKey(client, states, demand)}`,
       () => {
         const { topology } = this;
@@ -79,7 +77,7 @@ export class Cluster {
     const { topology } = this;
     const home = topology.homes[client];
     if (home === undefined) return false;
-    return getOrInsert(this.#outnumbered, reachOf(client, states), () => {
+    return this.#outnumbered.getOrInsertComputed(reachOf(client, states), () => {
       const facing = [...topology.servers.keys()].filter((server) => isClientFacing(topology, server));
       const reached = serversInReach(topology, states, home).filter((server) => facing.includes(server));
       return (
@@ -92,7 +90,7 @@ export class Cluster {
   outOfReach(client: number, states: readonly FaultState[]): readonly string[] {
     const home = this.topology.homes[client];
     if (home === undefined) return [];
-    return getOrInsert(this.#outOfReach, reachOf(client, states), () => {
+    return this.#outOfReach.getOrInsertComputed(reachOf(client, states), () => {
       const reached = serversInReach(this.topology, states, home);
       return this.topology.servers.flatMap(({ name }, server) => (reached.includes(server) ? [] : name));
     });
@@ -103,7 +101,7 @@ export class Cluster {
    * group had during these states.
    */
   quorumSystemOf(client: number, states: readonly FaultState[], demand: Demand): QuorumSystem {
-    return getOrInsert(this.#quorumSystems, this.#quorumKey(client, states, demand), () => {
+    return this.#quorumSystems.getOrInsertComputed(this.#quorumKey(client, states, demand), () => {
       const begin = states[0]?.from ?? 0;
       const end = states.at(-1)?.until ?? Infinity;
       const current = this.#voters.filter(({ from, until }) => from < end && until > begin);

@@ -5,7 +5,6 @@ import { HistoryError, show } from '../../../history/history-error.ts';
 import type { History, Invocation } from '../../../history/history.ts';
 import { type Need, type Needs, type Threshold, whyInvalidNeeds } from '../../../history/needs.ts';
 import { InvalidTestError } from '../../../support/errors.ts';
-import { groupBy } from '../../../support/group-by.ts';
 import { UnknownNameError } from '../../../support/unknown-name-error.ts';
 import type { RecordedServer, RecordedTopology, RecordedVoters } from './topology.ts';
 
@@ -58,7 +57,7 @@ export function quorumSystemOf(
   { needs, needsAll = false }: Demand,
 ): QuorumSystem {
   const numbers = [...servers.keys()];
-  const fixed = [...groupBy(numbers, (server) => groupNameOf(servers[server]!))].map(([name, members]) => ({
+  const fixed = [...Map.groupBy(numbers, (server) => groupNameOf(servers[server]!))].map(([name, members]) => ({
     name,
     members,
     votes: servers[members[0]!]!.votes,

@@ -1,7 +1,6 @@
 import { identityOf, isPlainObject, sameValue } from '../../../history/canonical.ts';
 import { HistoryError, type HistoryPlace, show } from '../../../history/history-error.ts';
 import { cite, sentence, type Sentence } from '../../../history/text/sentence.ts';
-import { groupBy } from '../../../support/group-by.ts';
 import { type Integer, isInteger } from '../../core/operations/integer.ts';
 import type { ResultPart } from '../../core/operations/signatures.ts';
 import type { MicroOperation } from '../micro-operations.ts';
@@ -170,7 +169,7 @@ function resultsOf(
   whyUnexpected: (row: Row) => Sentence | undefined,
 ): ReadonlyMap<unknown, unknown> {
   const results = new Map<unknown, unknown>();
-  for (const [identity, alike] of groupBy((rows ?? []) as readonly Row[], ([key]) => identityOf(key))) {
+  for (const [identity, alike] of Map.groupBy((rows ?? []) as readonly Row[], ([key]) => identityOf(key))) {
     const values = (): Sentence => cite.list(alike.map(([, value]) => cite.literal(value)));
     const row = alike[0]!;
     const flaw = alike.length > 1 ? undefined : whyUnexpected(row);

@@ -1,5 +1,4 @@
 import { cite, type Sentence, sentence } from '../../../history/text/sentence.ts';
-import { groupBy } from '../../../support/group-by.ts';
 import type { Anomaly } from '../../core/verdict.ts';
 import { type BaseKind, baseKinds, cycleKindOf, REPORTED } from '../cycle-search.ts';
 import { PROCESS, REALTIME, WW } from '../dependencies.ts';
@@ -41,7 +40,7 @@ function explainRefutation(
 ): readonly [Anomaly, ...Anomaly[]] {
   const { transactions } = search.accesses.dependencies;
   const proofs = prove(search, core, budget).sort((a, b) => a.forced.length - b.forced.length);
-  const [first, ...rest] = [...groupBy(proofs, kindOfProof)].flatMap(([kind, alike]) =>
+  const [first, ...rest] = [...Map.groupBy(proofs, kindOfProof)].flatMap(([kind, alike]) =>
     alike.slice(0, REPORTED).map((proof) => describeProof(transactions, proof, kind, alike.length, explain)),
   );
   if (first !== undefined) return [first, ...rest];

@@ -9,7 +9,6 @@
 //   forced:  T1 wrote x before T2. Otherwise T2 -ww-> T1 -wr-> T2 would be a cycle.
 //   cycle:   T3 -rw-> T2 -wr-> T3, because T3 missed T2's write to x, but saw its write to z.
 
-import { groupBy } from '../../../support/group-by.ts';
 import { buildGraph, findComponents } from '../../core/graph/graph.ts';
 import type { StepBudget } from '../../core/graph/path.ts';
 import { IntHeap } from '../../core/int-heap.ts';
@@ -69,7 +68,7 @@ export function findProofs(pruning: Pruning, budget: StepBudget): Proof[] {
   for (let e = edges.size - 1; e >= paths.firstDerived; e--)
     if (of[edges.sourceOf(e)] === of[edges.targetOf(e)]) seeds.push(e);
   const proofs: Proof[] = [];
-  for (const component of groupBy(seeds, (e) => of[edges.sourceOf(e)]).values()) {
+  for (const component of Map.groupBy(seeds, (e) => of[edges.sourceOf(e)]).values()) {
     if (proofs.length > 0 && budget.stepsLeft <= 0) break;
     const proof = new ProofBuilder(pruning, paths).build(paths.lightestCycle(component.slice(0, MAX_SEEDS), of));
     if (proof !== undefined) proofs.push(proof);

@@ -11,7 +11,6 @@
 // order is the proof that the level holds. A clause lists every way to repair what went wrong (see `check-reads.ts`),
 // so if the clauses contradict each other, the level is violated.
 
-import { groupBy } from '../../../support/group-by.ts';
 import { buildGraph, type Graph } from '../../core/graph/graph.ts';
 import { IncrementalOrder } from '../../core/graph/incremental-order.ts';
 import type { StepBudget } from '../../core/graph/path.ts';
@@ -198,7 +197,7 @@ function setTimesByClocks({ graph, clocks }: Pruning, times: Float64Array): void
 /** Assumes that all sessions ran from the start to the end, each at its own steady pace. */
 function setTimesBySession(graph: EventGraph, times: Float64Array): void {
   const { members, dependencies } = graph.accesses;
-  const sessions = groupBy([...members.keys()], (t) =>
+  const sessions = Map.groupBy([...members.keys()], (t) =>
     dependencies.transactions.processOf(transactionOfMember(graph.accesses, t)),
   );
   for (const session of sessions.values())

@@ -15,7 +15,6 @@
 
 import { doubled } from '../../../history/value-column.ts';
 import { firstAtLeast } from '../../../support/binary-search.ts';
-import { groupBy } from '../../../support/group-by.ts';
 import type { StepBudget } from '../../core/graph/path.ts';
 import { AccessList, sortByKey } from '../access-list.ts';
 import { type Dependencies, INITIAL, UNUSABLE } from '../dependencies.ts';
@@ -244,7 +243,7 @@ export class Sessions {
 
   constructor({ transactions, present }: Dependencies) {
     const members = membersOf(transactions, (t) => present[t] === 1);
-    const sessions = [...groupBy(members, (t) => transactions.processOf(t)).values()];
+    const sessions = [...Map.groupBy(members, (t) => transactions.processOf(t)).values()];
     this.count = sessions.length;
     this.byRank = new Int32Array(members.length);
     this.#rank = new Int32Array(transactions.count);

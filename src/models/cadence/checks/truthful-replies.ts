@@ -3,7 +3,6 @@ import {
   type Fields,
   fieldsOf,
   Findings,
-  groupBy,
   type Guarantee,
   type History,
   type Invocation,
@@ -39,8 +38,11 @@ const RECORDS: Readonly<Record<string, readonly [type: string, ...fields: string
 export function checkTruthfulReplies(history: History): Verdict {
   const findings = new Findings();
   const exercised = { accepted: 0, rejected: 0 };
-  const readings = groupBy(readWorkflows(history), ({ workflow }) => workflow as unknown);
-  const byWorkflow = groupBy(history.of(...Object.keys(RECORDS)), (request) => fieldsOfRequest(request)['workflow']);
+  const readings = Map.groupBy(readWorkflows(history), ({ workflow }) => workflow as unknown);
+  const byWorkflow = Map.groupBy(
+    history.of(...Object.keys(RECORDS)),
+    (request) => fieldsOfRequest(request)['workflow'],
+  );
   for (const [workflow, requests] of byWorkflow) {
     const starts = requests.filter(({ invoke, outcome }) => invoke.f === 'start-workflow' && outcome === 'ok');
     for (const request of requests.filter((one) => errorOf(one) === 'no such workflow')) {

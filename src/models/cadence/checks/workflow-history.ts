@@ -2,7 +2,6 @@ import {
   arrayOf,
   fieldsOf,
   finalPhaseStart,
-  groupBy,
   type History,
   type Invocation,
   readFields,
@@ -67,7 +66,10 @@ export interface TimedReading extends WorkflowReading {
  */
 export function readTimedWorkflows(history: History, { graceMicros }: Grace): readonly TimedReading[] {
   const recovered = (history.operations[finalPhaseStart(history) ?? Infinity]?.time ?? Infinity) / NANOS_PER_MICRO;
-  const starts = groupBy(history.of('start-workflow'), ({ invoke }) => fieldsOf(invoke, '{ workflow, … }')['workflow']);
+  const starts = Map.groupBy(
+    history.of('start-workflow'),
+    ({ invoke }) => fieldsOf(invoke, '{ workflow, … }')['workflow'],
+  );
   return [...readFinalWorkflows(history).values()].map((reading) => {
     const [started] = reading.events;
     const attempts = (starts.get(reading.workflow) ?? []).filter(

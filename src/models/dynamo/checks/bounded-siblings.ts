@@ -2,7 +2,6 @@ import {
   type Anomaly,
   cite,
   finalInvocations,
-  groupBy,
   type Guarantee,
   type History,
   type Invocation,
@@ -102,7 +101,7 @@ function checkFinalReads(
   const isDue = isDueAtEnd(history);
   const anomalies: Anomaly[] = [];
   let values = 0;
-  const reads = groupBy(readSiblings(finalInvocations(history, 'get')), ({ key }) => key);
+  const reads = Map.groupBy(readSiblings(finalInvocations(history, 'get')), ({ key }) => key);
   for (const [key, written] of puts) {
     const all = [...written.values()];
     const due = all.filter(({ operation }) => operation.outcome === 'ok' && isDue(operation));

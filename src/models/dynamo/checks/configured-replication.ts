@@ -6,7 +6,6 @@ import {
   fieldsOf,
   finalObservations,
   Findings,
-  groupBy,
   type Guarantee,
   type History,
   invalidValue,
@@ -59,7 +58,7 @@ export function checkConfiguredReplication(history: History): Verdict {
     return { verdict: 'vacuous', exercised: { rings: 0 }, reason: 'no server reported its ring at the end' };
   const updates = findThinQuorums(history, 'writeQuorum');
   const reads = findThinQuorums(history, 'readQuorum');
-  const keys = [...groupBy(readReplicaStates(history, 'replica-state'), ({ key }) => key)];
+  const keys = [...Map.groupBy(readReplicaStates(history, 'replica-state'), ({ key }) => key)];
   const zones = readZones(history);
   const owners = keys.flatMap(([key, states]) => findMisplaced(key, states, ring, zones) ?? []);
   const orders = findIgnoredOrders(history, rings);

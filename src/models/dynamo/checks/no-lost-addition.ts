@@ -2,7 +2,6 @@ import {
   type Anomaly,
   cite,
   finalInvocations,
-  groupBy,
   type Guarantee,
   type History,
   type Invocation,
@@ -96,8 +95,8 @@ type IsPromised = (update: Invocation) => boolean;
 
 /** Finds acknowledged items that are missing from the final carts, although no client could have removed them. */
 function findLostItems(history: History, isPromised: IsPromised): Search {
-  const views = groupBy(readCartViews(finalInvocations(history, 'cart')), ({ cart }) => cart);
-  const states = groupBy(
+  const views = Map.groupBy(readCartViews(finalInvocations(history, 'cart')), ({ cart }) => cart);
+  const states = Map.groupBy(
     readReplicaStates(history, 'replica-state').filter(({ owners, source }) => owners.includes(String(source.process))),
     ({ key }) => key,
   );
@@ -153,7 +152,7 @@ function describeLostItem(
 
 /** Finds acknowledged puts that are missing from the final reads, although no other put could have replaced them. */
 function findLostPuts(history: History, isPromised: IsPromised): Search {
-  const reads = groupBy(readSiblings(finalInvocations(history, 'get')), ({ key }) => key);
+  const reads = Map.groupBy(readSiblings(finalInvocations(history, 'get')), ({ key }) => key);
   const anomalies: Loss[] = [];
   const used = new Set<SiblingsRead>();
   let additions = 0;

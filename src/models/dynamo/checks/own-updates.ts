@@ -2,7 +2,6 @@ import {
   checkStaleness,
   type EntryAccessor,
   fieldsOf,
-  groupBy,
   type Guarantee,
   type History,
   type Invocation,
@@ -77,8 +76,8 @@ function findOwnUpdates(history: History): ReadonlyMap<Invocation, readonly OwnU
     const hasReplaced = put.seen.every((value) => !siblings.includes(value));
     own.set(read, [[put.operation, hasReplaced && (put.isDeletion || siblings.includes(put.value))]]);
   }
-  const changes = groupBy(history.of('add', 'remove'), ({ invoke }) => fieldsOf(invoke, '{ cart, item }')['cart']);
-  const removed = groupBy(
+  const changes = Map.groupBy(history.of('add', 'remove'), ({ invoke }) => fieldsOf(invoke, '{ cart, item }')['cart']);
+  const removed = Map.groupBy(
     [...readCartItems(history).values()].filter(({ removes }) => removes[0]?.outcome === 'ok'),
     ({ cart }) => cart,
   );

@@ -1,11 +1,4 @@
-import {
-  groupBy,
-  type History,
-  type Measure,
-  type Sentence,
-  sentence,
-  type Tradeoff,
-} from 'capcheck/unstable/checkers';
+import { type History, type Measure, type Sentence, sentence, type Tradeoff } from 'capcheck/unstable/checkers';
 import { readCartItems, readCartViews } from './updates.ts';
 
 /** The cost of merging carts by union, as Dynamo does (DeCandia et al., SOSP 2007, section 4.4). */
@@ -16,7 +9,7 @@ export const RESURRECTED_ITEMS: Tradeoff = {
 };
 
 function measureResurrectedItems(history: History): Measure {
-  const views = groupBy(readCartViews(history.of('cart')), ({ cart }) => cart);
+  const views = Map.groupBy(readCartViews(history.of('cart')), ({ cart }) => cart);
   let observed = 0;
   let of = 0;
   let example: Sentence | undefined;

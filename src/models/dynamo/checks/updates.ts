@@ -4,7 +4,6 @@ import {
   faultsWith,
   fieldsOf,
   finalPhaseStart,
-  groupBy,
   type History,
   invalidValue,
   type Invocation,
@@ -128,7 +127,7 @@ export function readPuts(history: History): ReadonlyMap<string, readonly Put[]> 
     puts.push({ key, value, isDeletion, seen: seenBy.get(session) ?? [], operation });
     if (outcome === 'ok') seenBy.set(session, [value]);
   }
-  return groupBy(puts, ({ key }) => key);
+  return Map.groupBy(puts, ({ key }) => key);
 }
 
 /** The results of the successful reads among these operations. */

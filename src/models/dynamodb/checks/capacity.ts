@@ -5,7 +5,6 @@ import {
   finalInvocations,
   finalPhaseStart,
   Findings,
-  groupBy,
   type Guarantee,
   type History,
   type Invocation,
@@ -69,7 +68,7 @@ function checkThrottled(history: History, { clockErrorPercent }: Clocks): Verdic
       .map(({ request }) => request);
   const findings = new Findings();
   for (const { region, puts, partitionOf } of byRegion(history, writes))
-    for (const [low, suspects] of groupBy(belowLimit(puts, writesPerSecond), ({ key }) => partitionOf(key))) {
+    for (const [low, suspects] of Map.groupBy(belowLimit(puts, writesPerSecond), ({ key }) => partitionOf(key))) {
       // Writes from before a split count against both halves. Throttled attempts do not consume a partition's tokens.
       const charged = puts
         .filter(({ key, start }) => partitionOf(key, start.index) === partitionOf(low, start.index))
@@ -107,7 +106,7 @@ function checkAccepted(history: History, { clockErrorPercent }: Clocks): Verdict
   const buckets = 1 + countNewLeaders(history);
   for (const { puts, partitionOf } of byRegion(history, writes)) {
     limit(puts, 'writesPerSecond', 1);
-    for (const part of groupBy(puts, ({ key }) => partitionOf(key)).values())
+    for (const part of Map.groupBy(puts, ({ key }) => partitionOf(key)).values())
       limit(part, 'partitionWritesPerSecond', buckets);
   }
   return findings.verdict(exercised, exercised.throttled === 0 ? 'no final write was throttled' : undefined);
@@ -116,7 +115,7 @@ function checkAccepted(history: History, { clockErrorPercent }: Clocks): Verdict
 /** Counts the elections and splits in the final phase. Each new leader may start with a full token bucket. */
 function countNewLeaders(history: History): number {
   const start = finalPhaseStart(history) ?? Infinity;
-  const terms = groupBy(history.observations('lease'), (lease) => {
+  const terms = Map.groupBy(history.observations('lease'), (lease) => {
     const { group, ballot } = fieldsOf(lease, '{ group, ballot }');
     return `${String(group)} ${String(ballot)}`;
   });
@@ -155,7 +154,7 @@ function isThrottled({ completion }: Invocation): boolean {
  */
 function byRegion(history: History, writes: readonly Invocation[]) {
   const topology = readTopology(history);
-  const regions = groupBy(writes.map(readPut), ({ start }) => topology?.quorums[clientOf(topology, start.process)]);
+  const regions = Map.groupBy(writes.map(readPut), ({ start }) => topology?.quorums[clientOf(topology, start.process)]);
   return [...regions].map(([region, puts]) => {
     const splits = history
       .observations('partition-split')

@@ -6,7 +6,6 @@ import {
   fieldsOf,
   finalInvocations,
   type Guarantee,
-  groupBy,
   History,
   idempotentReplies,
   invalidValue,
@@ -104,7 +103,7 @@ export const STRICT_SERIALIZABILITY: Guarantee = {
   ...serializable,
   property: { name: 'external-consistency', of: 'transactions in a region' },
   check(history) {
-    const attempts = [...groupBy(history.of('txn'), ({ invoke }) => tokenOf(invoke)).values()];
+    const attempts = [...Map.groupBy(history.of('txn'), ({ invoke }) => tokenOf(invoke)).values()];
     const repeated = new Set(
       attempts.flatMap((all) => all.slice(1).flatMap(({ invoke, completion }) => [invoke, completion])),
     );

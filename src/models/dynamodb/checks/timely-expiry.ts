@@ -3,7 +3,6 @@ import {
   cite,
   fieldsOf,
   Findings,
-  groupBy,
   type Guarantee,
   type History,
   type Invocation,
@@ -60,7 +59,7 @@ function check(history: History, limits: ExpiryLimits): Verdict {
   const clockError = limits.clockErrorMicros * NANOS_PER_MICRO;
   const findings = new Findings();
   const byToken = new Map(renewals.map((renewal) => [renewal.token, renewal]));
-  const bySession = groupBy(renewals, ({ session }) => session);
+  const bySession = Map.groupBy(renewals, ({ session }) => session);
   for (const read of history.of('get-session').filter(({ outcome }) => outcome === 'ok')) {
     const until = earliestExpiry(read, bySession.get(fieldsOf(read.invoke, '{ session }')['session']) ?? []);
     exercised.reads++;

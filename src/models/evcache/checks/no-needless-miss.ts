@@ -5,7 +5,6 @@ import {
   disruptionsDuring,
   type EffectName,
   Findings,
-  groupBy,
   type Guarantee,
   hasEffect,
   type History,
@@ -71,7 +70,7 @@ function check(history: History, { clockErrorMicros, aftermathMicros }: MissTole
   const cluster = Cluster.of(history);
   const micros = plannedSetting(history, 'lifeMicros');
   const capacity = plannedSetting(history, 'capacity');
-  const updates = groupBy(history.of('put', 'delete'), ({ invoke }) => String(pairOf(invoke)[0]));
+  const updates = Map.groupBy(history.of('put', 'delete'), ({ invoke }) => String(pairOf(invoke)[0]));
   if (cluster === undefined || updates.size > capacity)
     return { verdict: 'vacuous', exercised: {}, reason: 'any entry may have been evicted' };
   const currentPut: CurrentPut = (key, nanos) => {
@@ -230,7 +229,7 @@ function checkZones(
   const failed = servers.filter((_, server) => cluster.states.some(({ live }) => live[server] === 0));
   const tolerated = new Set(servers.map(({ region }) => region)).size === 1 ? 1 : 0;
   if (readCore(history) !== undefined || new Set(failed.map(({ zone }) => zone)).size > tolerated) return 0;
-  const zones = groupBy(
+  const zones = Map.groupBy(
     history.observations('cached'),
     ({ process }) => servers.find(({ name }) => name === process)?.zone,
   );

@@ -1,4 +1,3 @@
-import { groupBy } from 'capcheck/unstable/checkers';
 import { HashRing } from 'capcheck/unstable/parts';
 import { hashText, type PlannedServer } from 'capcheck/unstable/simulation';
 
@@ -42,7 +41,7 @@ export class RegionPlacement {
 export type Placement = ReadonlyMap<string, RegionPlacement>;
 
 export function placementOf(servers: readonly PlannedServer[]): Placement {
-  const byRegion = groupBy(servers, ({ region }) => region);
+  const byRegion = Map.groupBy(servers, ({ region }) => region);
   return new Map([...byRegion].map(([region, members]) => [region, new RegionPlacement(members)]));
 }
 

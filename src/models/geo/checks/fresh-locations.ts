@@ -3,7 +3,6 @@ import {
   type EffectName,
   entry,
   type EntryAccessor,
-  groupBy,
   type Guarantee,
   type History,
   isUndisturbed,
@@ -50,7 +49,7 @@ function dueReports(history: History, { staleMicros, repeatMicros }: FreshnessBo
       .filter(({ invocation, isStale, isPartial }) => !isPartial && (isStale ? wasFaultFree : isFaultFree)!(invocation))
       .map((lookup) => [lookup.invocation, lookup]),
   );
-  const staying = groupBy(
+  const staying = Map.groupBy(
     findNearbyDrivers(history, { report: 'locate', lookup: 'nearby' }, Infinity),
     ({ request }) => request,
   );

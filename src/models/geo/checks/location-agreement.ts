@@ -7,7 +7,6 @@ import {
   fieldsOf,
   finalObservations,
   Findings,
-  groupBy,
   type Guarantee,
   type History,
   type Operation,
@@ -58,16 +57,16 @@ function checkLocationAgreement(history: History): Verdict {
     own.map((each) => ({ source, index, ...each })),
   );
   const findings = new Findings();
-  for (const [first, second] of groupBy(quarters, ({ index, quarter }) => `${index} ${quarter}`).values())
+  for (const [first, second] of Map.groupBy(quarters, ({ index, quarter }) => `${index} ${quarter}`).values())
     if (first !== undefined && second !== undefined)
       findings.add(
         'two-owners',
         () => sentence`${serverOf(first.source)} and ${serverOf(second.source)} both own quarter ${first.quarter}.`,
       );
   const reports = readCore(history) === undefined ? history.view(readReports) : undefined;
-  const indexes = [...groupBy(shards, ({ index }) => index)].map(([name, own]): Index => {
+  const indexes = [...Map.groupBy(shards, ({ index }) => index)].map(([name, own]): Index => {
     const listed = own.flatMap((shard) => shard.quarters.flatMap(({ drivers }) => drivers));
-    return { name, sources: own.map(({ source }) => source), listed: groupBy(listed, ({ driver }) => driver) };
+    return { name, sources: own.map(({ source }) => source), listed: Map.groupBy(listed, ({ driver }) => driver) };
   });
   const drivers = [...(reports?.keys() ?? [])];
   const wrong = reports === undefined ? [] : findWrongLocations(history, indexes, drivers);

@@ -1,6 +1,5 @@
 import {
   fieldsOf,
-  groupBy,
   type History,
   invalidValue,
   type Invocation,
@@ -46,7 +45,7 @@ export function readReports(history: History): ReadonlyMap<string, readonly Repo
     const place = at === null ? undefined : placeOf(pointOf(invocation));
     return { invocation, driver: String(driver), version: Number(version), place };
   });
-  return groupBy(reports, ({ driver }) => driver);
+  return Map.groupBy(reports, ({ driver }) => driver);
 }
 
 /** The distance of a report from the centre of a search; `Infinity` for a sign-off. */

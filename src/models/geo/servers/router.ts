@@ -1,5 +1,4 @@
 import { Component } from 'capcheck/unstable/parts';
-import { groupBy } from 'capcheck/unstable/checkers';
 import { hashText, type Host, type Task } from 'capcheck/unstable/simulation';
 import { districtOf } from './cells.ts';
 import type { GeoMessage, Listing, Ownership, ReadQuarters, WriteQuarters } from './messages.ts';
@@ -57,7 +56,7 @@ export class Router extends Component<{ host: Host<GeoMessage>; region: Region }
       const open = quarters.filter((quarter) => !served.has(quarter) && !silent.has(this.#routeOf(quarter).owner));
       if (open.length === 0) break;
       if (round >= IMMEDIATE_ROUNDS) yield* host.sleep(PAUSE_MICROS);
-      const byOwner = groupBy(open, (quarter) => this.#routeOf(quarter).owner);
+      const byOwner = Map.groupBy(open, (quarter) => this.#routeOf(quarter).owner);
       const calls = [...byOwner].map(([owner, own]) => [owner, host.ask(owner, requestFor(own))] as const);
       const { accepted } = yield* host.collect(calls, calls.length, SERVER_MICROS, () => true, 'quarters');
       for (const { from, reply } of accepted) {

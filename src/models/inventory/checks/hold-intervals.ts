@@ -1,4 +1,4 @@
-import { groupBy, type History, type Invocation, partitionPoint, resultOf } from 'capcheck/unstable/checkers';
+import { type History, type Invocation, partitionPoint, resultOf } from 'capcheck/unstable/checkers';
 import { type Booking, readStockHistory } from './stock-history.ts';
 
 /** The interval in which a reservation certainly held its units. Bounds are indices in the history. */
@@ -22,7 +22,7 @@ export function holdIntervals(history: History): ReadonlyMap<string, readonly Ho
   const { bookings } = history.view(readStockHistory);
   const intervals = [...bookings.values()].flatMap((booking) => holdInterval(history, booking) ?? []);
   intervals.sort((a, b) => a.from - b.from);
-  return groupBy(intervals, ({ booking }) => booking.item);
+  return Map.groupBy(intervals, ({ booking }) => booking.item);
 }
 
 function holdInterval(history: History, booking: Booking): HoldInterval | undefined {

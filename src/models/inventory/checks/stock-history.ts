@@ -1,6 +1,5 @@
 import {
   arrayOf,
-  groupBy,
   type History,
   type Invocation,
   type Operation,
@@ -53,11 +52,11 @@ export interface StockReading {
 
 /** @throws HistoryError if values have another shape */
 export function readStockHistory(history: History): StockHistory {
-  const attempts = groupBy(history.of('reserve'), ({ invoke }) => readFields(invoke, RESERVE).request);
-  const endsOf = (f: string) => groupBy(history.of(f), ({ invoke }) => readFields(invoke, END).reservation);
+  const attempts = Map.groupBy(history.of('reserve'), ({ invoke }) => readFields(invoke, RESERVE).request);
+  const endsOf = (f: string) => Map.groupBy(history.of(f), ({ invoke }) => readFields(invoke, END).reservation);
   const confirms = endsOf('confirm');
   const cancels = endsOf('cancel');
-  const expiries = groupBy(history.observations('expired'), (report) => readFields(report, END).reservation);
+  const expiries = Map.groupBy(history.observations('expired'), (report) => readFields(report, END).reservation);
   const bookings = new Map<string, Booking>();
   for (const reservation of new Set([attempts, confirms, cancels, expiries].flatMap((all) => [...all.keys()]))) {
     const own = <T>(all: ReadonlyMap<string, readonly T[]>): readonly T[] => all.get(reservation) ?? [];

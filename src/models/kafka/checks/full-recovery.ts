@@ -5,7 +5,6 @@ import {
   finalInvocations,
   finalPhaseStart,
   Findings,
-  groupBy,
   type Guarantee,
   type History,
   plannedSetting,
@@ -73,7 +72,7 @@ function checkLeaders(history: History, findings: Findings): number {
     .observations('in-sync-replicas')
     .filter(({ index }) => index < final)
     .map((report) => ({ report, ...readFields(report, IN_SYNC) }));
-  const byPartition = groupBy(reports, ({ partition }) => partition);
+  const byPartition = Map.groupBy(reports, ({ partition }) => partition);
   for (const [partition, all] of byPartition) {
     // Pick the report with the highest epoch. A replaced leader may learn of its election late, and report after its
     // successor.
@@ -97,7 +96,9 @@ function checkBacklog(history: History, inputs: readonly string[], findings: Fin
   if (topology === undefined || rounds.length === 0) return 0;
   // A worker processes one partition per round and may own all partitions. Skip the check unless every worker had
   // enough rounds.
-  const lastRounds = groupBy(finalInvocations(history, 'process'), ({ invoke }) => clientOf(topology, invoke.process));
+  const lastRounds = Map.groupBy(finalInvocations(history, 'process'), ({ invoke }) =>
+    clientOf(topology, invoke.process),
+  );
   if (rounds.some(({ invoke }) => (lastRounds.get(clientOf(topology, invoke.process))?.length ?? 0) < inputs.length))
     return 0;
   const reached = new Map<string, number>();

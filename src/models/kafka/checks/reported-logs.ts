@@ -1,4 +1,4 @@
-import { groupBy, type History, isFields, type Operation, phrase, readFields, shown } from 'capcheck/unstable/checkers';
+import { type History, isFields, type Operation, phrase, readFields, shown } from 'capcheck/unstable/checkers';
 
 /** The committed records of a partition, as a server reported them. `start` is the offset of the first one. */
 export interface ReportedLog {
@@ -34,7 +34,7 @@ export function readReportedLogs(history: History): ReadonlyMap<string, readonly
       records,
     }));
   });
-  return groupBy(logs, ({ partition }) => partition);
+  return Map.groupBy(logs, ({ partition }) => partition);
 }
 
 /** The offset after the last committed record. */

@@ -4,7 +4,6 @@ import {
   fieldsOf,
   finalInvocations,
   Findings,
-  groupBy,
   type Guarantee,
   type History,
   type Invocation,
@@ -60,7 +59,7 @@ function check(history: History, { fillMicros, maxAgeMicros, maxFallbackPages }:
   const keyOf = (play: Invocation): string =>
     JSON.stringify([resultOf(play)['node'], valueOf(play)['profile'], valueOf(play)['title']]);
   let repeatedPlays = 0;
-  for (const [first, ...later] of groupBy(plays, keyOf).values()) {
+  for (const [first, ...later] of Map.groupBy(plays, keyOf).values()) {
     if (first === undefined) continue;
     const isDue = (write: Invocation): boolean =>
       write.outcome === 'ok' &&
@@ -79,7 +78,7 @@ function check(history: History, { fillMicros, maxAgeMicros, maxFallbackPages }:
   }
   // An occasional fallback is fine, because a request may be shed or arrive while a breaker is probing.
   const pages = finalInvocations(history, 'browse').filter(({ outcome }) => outcome === 'ok');
-  for (const own of groupBy(pages, (page) => resultOf(page)['node']).values())
+  for (const own of Map.groupBy(pages, (page) => resultOf(page)['node']).values())
     if (own.length > maxFallbackPages && own.every((page) => resultOf(page)['isDegraded'] === true))
       findings.add(
         'lasting-fallback',
@@ -87,7 +86,7 @@ function check(history: History, { fillMicros, maxAgeMicros, maxFallbackPages }:
       );
   // A misconfigured gateway stays broken after the fault ends, so its devices are not expected to return.
   const misconfigured = faultsWith(history, 'misconfigured').flatMap(({ targets }) => targets);
-  for (const [client, own] of groupBy(plays, ({ invoke }) => clientOf(topology, invoke.process))) {
+  for (const [client, own] of Map.groupBy(plays, ({ invoke }) => clientOf(topology, invoke.process))) {
     const home = topology.homes[client];
     if (own.length > 1 && !misconfigured.includes(home) && own.every((play) => resultOf(play)['node'] !== home))
       findings.add('lasting-evacuation', () => sentence`${own.at(-1)!} still went to a remote gateway.`);

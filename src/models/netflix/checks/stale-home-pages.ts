@@ -1,7 +1,6 @@
 import {
   type EntryAccessor,
   fieldsOf,
-  groupBy,
   type Invocation,
   staleReads,
   type Tradeoff,
@@ -16,7 +15,7 @@ import { latestWrites } from 'capcheck/unstable/parts';
 export const STALE_HOME_PAGES: Tradeoff = staleReads((history) => {
   const playOf = ({ invoke }: Invocation) => fieldsOf(invoke, '{ profile, title }');
   const plays = history.of('play').flatMap((operation) => (operation.outcome === 'fail' ? [] : { operation }));
-  const latestPlay = latestWrites(groupBy(plays, ({ operation }) => String(playOf(operation)['profile'])));
+  const latestPlay = latestWrites(Map.groupBy(plays, ({ operation }) => String(playOf(operation)['profile'])));
   const browse: EntryAccessor = (result, read) => {
     if (result['isDegraded'] === true) return [];
     const { profile, titles } = fieldsOf(result, '{ profile, titles }');

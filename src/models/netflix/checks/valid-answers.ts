@@ -4,7 +4,6 @@ import {
   finalInvocations,
   finalPhaseStart,
   Findings,
-  groupBy,
   type Guarantee,
   type History,
   type Invocation,
@@ -113,7 +112,7 @@ function readFinalTitles(
 ): (page: Invocation, profile: string, server: unknown) => readonly unknown[] | undefined {
   const start = readCore(history) === undefined ? (finalPhaseStart(history) ?? Infinity) : Infinity;
   const valueOf = ({ invoke }: Invocation) => fieldsOf(invoke, '{ profile }');
-  const plays = groupBy(history.of('play'), (play) => valueOf(play)['profile']);
+  const plays = Map.groupBy(history.of('play'), (play) => valueOf(play)['profile']);
   const activities = finalInvocations(history, 'activity').filter(({ outcome }) => outcome === 'ok');
   return (page, profile, server) => {
     if (page.invoke.index < start) return undefined;

@@ -6,7 +6,6 @@ import {
   countPreceding,
   finalInvocations,
   findStaleReads,
-  groupBy,
   type History,
   identityOf,
   type Invocation,
@@ -48,7 +47,7 @@ function measure(history: History, operations: KeyOperations): Measure {
       .filter(({ operation, value }) => final.has(operation) && value !== null)
       .map(({ key, value }) => [identityOf(key), writers.get(canonicalText([key, value]))]),
   );
-  const last = [...groupBy(updates, (update) => `${canonicalText(update.key)} ${regionOf(update)}`).values()]
+  const last = [...Map.groupBy(updates, (update) => `${canonicalText(update.key)} ${regionOf(update)}`).values()]
     .flatMap((own) =>
       own.slice(-1).filter((update) => own.every((other) => other === update || isBefore(other, update))),
     )

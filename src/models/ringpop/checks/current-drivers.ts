@@ -4,7 +4,6 @@ import {
   fieldsOf,
   finalInvocations,
   Findings,
-  groupBy,
   type Guarantee,
   type History,
   type Invocation,
@@ -39,7 +38,7 @@ export function currentDrivers(parameters: { readonly marginMicros: number }): G
 /** O(listed drivers × their reports in the cell). */
 function check(history: History, marginMicros: number): Verdict {
   const forgetMicros = plannedSetting(history, 'forgetMicros');
-  const reports = groupBy(history.of('locate', 'resend-location'), ({ invoke }) => {
+  const reports = Map.groupBy(history.of('locate', 'resend-location'), ({ invoke }) => {
     const { driver, cell } = readFields(invoke, { driver: 'string', cell: 'string' });
     return `${driver} ${cell}`;
   });

@@ -6,7 +6,6 @@ import {
   type EffectName,
   faultsWith,
   Findings,
-  groupBy,
   type Guarantee,
   hasOnlyEffects,
   type History,
@@ -54,7 +53,7 @@ const MIN_WITNESSES = 4;
 class Completeness extends Component<{ history: History; deadlines: Deadlines }> {
   readonly #cluster = Cluster.of(this.history);
   /** Membership changes, keyed by the observing node and the member. */
-  readonly #changes = groupBy(this.history.view(readMemberChanges), ({ by, member }) => `${by} ${member}`);
+  readonly #changes = Map.groupBy(this.history.view(readMemberChanges), ({ by, member }) => `${by} ${member}`);
   readonly #findings = new Findings();
 
   check(): Verdict {

@@ -1,6 +1,5 @@
 import {
   type Anomaly,
-  groupBy,
   type Guarantee,
   type History,
   type Invocation,
@@ -67,7 +66,7 @@ function collectRides(history: History): ReadonlyMap<string, readonly Ride[]> {
     const until = ends.get(trip) ?? Infinity;
     return from < until ? { driver: first.driver, trip, from, until, assignment: first.invocation } : [];
   });
-  return groupBy(rides, ({ driver }) => driver);
+  return Map.groupBy(rides, ({ driver }) => driver);
 }
 
 function describeOverlap(driver: string, first: Ride, second: Ride): Anomaly {

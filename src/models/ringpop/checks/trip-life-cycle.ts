@@ -1,7 +1,6 @@
 import {
   fieldsOf,
   Findings,
-  groupBy,
   type Guarantee,
   type History,
   type Invocation,
@@ -26,8 +25,8 @@ export const TRIP_LIFE_CYCLE: Guarantee = {
 /** O(answers × requests for their trip × reports of their driver). */
 function checkTripLifeCycle(history: History): Verdict {
   const field = ({ invoke }: Invocation, name: string): unknown => fieldsOf(invoke, `{ ${name} }`)[name];
-  const requests = groupBy(history.of('dispatch', 'end-trip'), (request) => field(request, 'trip'));
-  const reports = groupBy(history.of('locate', 'resend-location'), (report) => field(report, 'driver'));
+  const requests = Map.groupBy(history.of('dispatch', 'end-trip'), (request) => field(request, 'trip'));
+  const reports = Map.groupBy(history.of('locate', 'resend-location'), (report) => field(report, 'driver'));
   const answers = [...history.view(readTrips).values()].flat();
   const findings = new Findings();
   for (const answer of answers) {

@@ -1,4 +1,4 @@
-import { groupBy, type History, type Invocation, oneOf, readFields, resultOf } from 'capcheck/unstable/checkers';
+import { type History, type Invocation, oneOf, readFields, resultOf } from 'capcheck/unstable/checkers';
 
 const SHAPE = {
   trip: 'string',
@@ -25,7 +25,7 @@ export function readTrips(history: History): ReadonlyMap<string, readonly TripRe
       const { trip, driver, status } = readFields(resultOf(invocation), SHAPE);
       return { invocation, trip, driver, status };
     });
-  return groupBy(reports, ({ trip }) => trip);
+  return Map.groupBy(reports, ({ trip }) => trip);
 }
 
 /** Returns the history index of an operation's completion, or of its invocation if it never completed. */

@@ -1,12 +1,4 @@
-import {
-  cite,
-  Findings,
-  groupBy,
-  type Guarantee,
-  type History,
-  sentence,
-  type Verdict,
-} from 'capcheck/unstable/checkers';
+import { cite, Findings, type Guarantee, type History, sentence, type Verdict } from 'capcheck/unstable/checkers';
 import { type CellReading, type Evidence, readCellReadings, readCellWrites, readEvidence } from './cell-history.ts';
 
 export const LINEARIZABLE_CELLS: Guarantee = {
@@ -79,6 +71,6 @@ function checkReads(
 /** Returns the first time that a leader reported each cell, grouped by row and in history order. */
 function readExisting(history: History): ReadonlyMap<string, readonly Evidence[]> {
   const certain = history.view(readEvidence).filter(({ isByLeader }) => isByLeader);
-  const first = [...groupBy(certain, ({ cell }) => cell.name).values()].map((all) => all[0]!);
-  return groupBy(first, ({ cell }) => cell.row);
+  const first = [...Map.groupBy(certain, ({ cell }) => cell.name).values()].map((all) => all[0]!);
+  return Map.groupBy(first, ({ cell }) => cell.row);
 }

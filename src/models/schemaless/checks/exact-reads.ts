@@ -1,6 +1,5 @@
 import {
   Findings,
-  groupBy,
   type Guarantee,
   type History,
   readFields,
@@ -33,7 +32,7 @@ function check(history: History): Verdict {
     const other = cells.find((cell) => cell.column !== (column ?? cell.column));
     if (other !== undefined) findings.add('unrelated-cell', () => sentence`${read} returned cell ${other.name}.`);
   }
-  const writes = groupBy(history.view(readCellWrites), ({ name }) => name);
+  const writes = Map.groupBy(history.view(readCellWrites), ({ name }) => name);
   for (const lookup of history.of('find-cells').filter(({ outcome }) => outcome === 'ok')) {
     const result = resultOf(lookup);
     const { driver, cells } = readFields(result, { driver: 'string', cells: 'array' });

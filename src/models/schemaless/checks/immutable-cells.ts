@@ -1,12 +1,4 @@
-import {
-  cite,
-  Findings,
-  groupBy,
-  type Guarantee,
-  type History,
-  sentence,
-  type Verdict,
-} from 'capcheck/unstable/checkers';
+import { cite, Findings, type Guarantee, type History, sentence, type Verdict } from 'capcheck/unstable/checkers';
 import { type Evidence, readCellWrites, readEvidence } from './cell-history.ts';
 
 export const IMMUTABLE_CELLS: Guarantee = {
@@ -22,7 +14,7 @@ export const IMMUTABLE_CELLS: Guarantee = {
 
 /** Checks that a cell has the same contents every time it is seen. O(writes + cells seen). */
 export function checkImmutableCells(history: History): Verdict {
-  const writes = groupBy(history.view(readCellWrites), ({ name, body }) => `${name} ${body}`);
+  const writes = Map.groupBy(history.view(readCellWrites), ({ name, body }) => `${name} ${body}`);
   const first = new Map<string, Evidence>();
   const findings = new Findings();
   let sightings = 0;

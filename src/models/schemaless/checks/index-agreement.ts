@@ -1,11 +1,4 @@
-import {
-  fieldsOf,
-  finalInvocations,
-  groupBy,
-  type Guarantee,
-  invalidValue,
-  resultOf,
-} from 'capcheck/unstable/checkers';
+import { fieldsOf, finalInvocations, type Guarantee, invalidValue, resultOf } from 'capcheck/unstable/checkers';
 import { indexAgreement } from 'capcheck/unstable/parts';
 import { readCellReadings } from './cell-history.ts';
 
@@ -19,7 +12,7 @@ export const INDEX_AGREEMENT: Guarantee = indexAgreement((history) => {
   const finals = new Set(finalInvocations(history, 'read-row'));
   const readings = history.view(readCellReadings).filter(({ read, isByLeader }) => isByLeader && finals.has(read));
   const rows = new Map(readings.map((reading) => [reading.row, reading]));
-  const byDriver = groupBy(
+  const byDriver = Map.groupBy(
     [...rows.values()].flatMap(({ cells, read }) => cells.map(({ name, content }) => ({ name, content, read }))),
     ({ content }): unknown => (Array.isArray(content) ? content[0] : undefined),
   );

@@ -1,4 +1,3 @@
-import { groupBy } from 'capcheck/unstable/checkers';
 import { Component } from 'capcheck/unstable/parts';
 import { Condition, type Task } from 'capcheck/unstable/simulation';
 import { REPLAY_MICROS } from './config.ts';
@@ -34,7 +33,7 @@ export class WriteBuffer extends Component<Term> {
       while (this.size === 0) yield* this.#added.wait(Infinity);
       yield* this.host.sleep(REPLAY_MICROS);
       const cells = this.log.buffered.values();
-      const byCluster = groupBy(cells, ({ row }) => this.map.clusterOf(this.map.layout.shardOf(row)));
+      const byCluster = Map.groupBy(cells, ({ row }) => this.map.clusterOf(this.map.layout.shardOf(row)));
       for (const [cluster, due] of byCluster) yield* this.#replay(cluster, due);
     }
   }

@@ -2,7 +2,6 @@ import {
   canonicalText,
   cite,
   Findings,
-  groupBy,
   type Guarantee,
   type History,
   microsOf,
@@ -40,7 +39,7 @@ export function checkRepeatableSnapshots(history: History): Verdict {
     sentence`${read} found ${cite.value(value)}${typeof replica === 'string' ? sentence` on ${cite.node(replica)}` : sentence``}`;
   const findings = new Findings();
   const exercised = { snapshotReads: reads.length, repeatedTimestamps: 0, onOtherReplica: 0 };
-  for (const [first, ...others] of groupBy(sightings, ({ at, key }) => canonicalText([at, key])).values())
+  for (const [first, ...others] of Map.groupBy(sightings, ({ at, key }) => canonicalText([at, key])).values())
     for (const other of others) {
       exercised.repeatedTimestamps++;
       if (other.replica !== first!.replica) exercised.onOtherReplica++;

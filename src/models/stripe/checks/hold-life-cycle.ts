@@ -3,7 +3,6 @@ import {
   endOf,
   finalInvocations,
   Findings,
-  groupBy,
   type Guarantee,
   type History,
   sentence,
@@ -34,8 +33,8 @@ export function holdLifeCycle(terms: Terms): Guarantee {
  */
 function check(history: History, terms: Terms): Verdict {
   const requests = history.view(readRequests);
-  const keys = groupBy(requests, ({ key }) => key);
-  const orders = groupBy(history.view(readNetworkEntries), ({ order }) => order);
+  const keys = Map.groupBy(requests, ({ key }) => key);
+  const orders = Map.groupBy(history.view(readNetworkEntries), ({ order }) => order);
   const findings = new Findings();
   for (const { operation, f, key, order = key, merchant, amount } of requests) {
     if (operation.outcome !== 'ok' || (f !== 'authorize' && f !== 'void')) continue;

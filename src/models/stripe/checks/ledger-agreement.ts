@@ -5,7 +5,6 @@ import {
   endOf,
   fieldsOf,
   Findings,
-  groupBy,
   type Guarantee,
   type History,
   type Invocation,
@@ -142,7 +141,7 @@ const NETWORK_ACCOUNT = 'card-network';
 
 /** Checks that the ledger and the card network list the same payments with the same amounts. */
 function compareWithNetwork(history: History, { read, entries }: Journal, findings: Findings): void {
-  const moved = groupBy(readMovements(history), ({ reference }) => reference);
+  const moved = Map.groupBy(readMovements(history), ({ reference }) => reference);
   for (const { reference, postings } of entries) {
     const movement = moved.get(reference)?.[0];
     const booked = postings.find(([account]) => account === NETWORK_ACCOUNT)?.[1];

@@ -4,7 +4,6 @@ import {
   endOf,
   fieldsOf,
   Findings,
-  groupBy,
   type Guarantee,
   type History,
   resultOf,
@@ -52,9 +51,9 @@ interface Context {
  */
 function check(history: History, terms: Terms): Verdict {
   const requests = history.view(readRequests);
-  const keys = groupBy(requests, ({ key }) => key);
+  const keys = Map.groupBy(requests, ({ key }) => key);
   const possible = requests.filter(({ operation }) => operation.outcome !== 'fail');
-  const orders = groupBy(possible, ({ key, order = key }) => order);
+  const orders = Map.groupBy(possible, ({ key, order = key }) => order);
   const findings = new Findings();
   const exercised = { accepted: 0, rejected: 0 };
   for (const request of requests) {
@@ -147,7 +146,7 @@ function parametersOf({ f, operation }: PaymentRequest): string {
 
 /** Sums the refunds. If several requests share a key, only the largest amount counts. */
 function refundedBy(requests: readonly PaymentRequest[]): number {
-  const refunds = groupBy(
+  const refunds = Map.groupBy(
     requests.filter(({ f }) => f === 'refund'),
     ({ key }) => key,
   );
@@ -164,7 +163,7 @@ function checkBookings(
   terms: Terms,
   findings: Findings,
 ): void {
-  const keys = groupBy(possible, ({ key }) => key);
+  const keys = Map.groupBy(possible, ({ key }) => key);
   for (const { reference, charge, postings } of entries) {
     const attempts = keys.get(reference) ?? [];
     const isBooked = (request: PaymentRequest): boolean => {

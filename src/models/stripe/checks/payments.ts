@@ -1,6 +1,5 @@
 import {
   cite,
-  groupBy,
   type History,
   type Invocation,
   oneOf,
@@ -90,7 +89,7 @@ const NETWORK_ENTRY = {
 export type PaymentKeys = ReadonlyMap<string, readonly Invocation[]>;
 
 export function readPaymentKeys(history: History): PaymentKeys {
-  return groupBy(history.of(...PAYMENTS), ({ invoke }) => readFields(invoke, { key: 'string' }).key);
+  return Map.groupBy(history.of(...PAYMENTS), ({ invoke }) => readFields(invoke, { key: 'string' }).key);
 }
 
 /**

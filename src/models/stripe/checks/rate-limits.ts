@@ -1,7 +1,6 @@
 import {
   cite,
   Findings,
-  groupBy,
   type Guarantee,
   type History,
   plannedSetting,
@@ -54,7 +53,7 @@ function check(history: History, { readsPercent, clockErrorMicros }: Limits): Ve
   const burst = plannedSetting(history, 'burst');
   const concurrent = plannedSetting(history, 'concurrentRequests');
   const requests = reports.map((start) => ({ ...readFields(start, SHAPE), start, end: start }));
-  const buckets = groupBy(requests, ({ start, restarts, merchant }) => `${start.process} ${restarts} ${merchant}`);
+  const buckets = Map.groupBy(requests, ({ start, restarts, merchant }) => `${start.process} ${restarts} ${merchant}`);
   const bounds = [...buckets.values()].flatMap((own) => replayTokenBucket(own, { perSecond, burst, clockErrorMicros }));
   const findings = new Findings();
   for (const { request, tokens, isAboveLimit, isBelowLimit } of bounds) {

@@ -4,7 +4,6 @@ import {
   finalInvocations,
   finalPhaseStart,
   Findings,
-  groupBy,
   type Guarantee,
   type History,
   type Invocation,
@@ -74,7 +73,7 @@ class FinalTimelines {
     this.#length = readMaxLength(history);
     this.#relations = new Relations(history, this.#isSure);
     this.#tweets = readTweets(history);
-    this.#written = groupBy([...this.#tweets.values()].sort(highestFirst), ({ author }) => author);
+    this.#written = Map.groupBy([...this.#tweets.values()].sort(highestFirst), ({ author }) => author);
     for (const deletion of history.of('delete-tweet')) {
       const tag = String(fieldsOf(deletion.invoke, '{ user, tag }')['tag']);
       const earlier = this.#deletions.get(tag);

@@ -4,7 +4,6 @@ import {
   type Entry,
   type EntryAccessor,
   fieldsOf,
-  groupBy,
   type Guarantee,
   type History,
   type Invocation,
@@ -99,7 +98,7 @@ function readSources(history: History): ReadonlyMap<string, ReadonlyMap<string, 
     sources.set(user, own.set(author, source));
     return source;
   };
-  for (const [author, tweets] of groupBy(readTweets(history).values(), (tweet) => tweet.author)) {
+  for (const [author, tweets] of Map.groupBy(readTweets(history).values(), (tweet) => tweet.author)) {
     let max = 0n;
     const highest = tweets.map(({ id = 0n }) => (max = id > max ? id : max));
     written.set(author, { tweets, highest, ends: tweets.map(endOf).sort((a, b) => a - b) });
@@ -226,7 +225,7 @@ function newerThanLast(history: History, timeline: ShownTimeline): readonly Entr
 function measureResurrectedTweets(history: History): Measure {
   const lastShown = new Map<string, Invocation>();
   for (const { tweets, operation } of readTimelines(history)) for (const [tag] of tweets) lastShown.set(tag, operation);
-  const deleted = groupBy(
+  const deleted = Map.groupBy(
     history.of('delete-tweet').filter(({ outcome }) => outcome === 'ok'),
     ({ invoke }) => String(fieldsOf(invoke, '{ user, tag }')['tag']),
   );

@@ -1,7 +1,6 @@
 import {
   cite,
   Findings,
-  groupBy,
   type Guarantee,
   type History,
   plannedSetting,
@@ -59,7 +58,7 @@ function check(history: History, burst: number): Verdict {
     return { ...event, listener, isFull: open.size >= maxSessions, start: report, end: report, isAdmitted: true };
   });
   const limit = { perSecond: rate, burst, clockErrorMicros: CLOCK_ERROR_MICROS };
-  const buckets = [...groupBy(accepted, ({ listener }) => listener).values()];
+  const buckets = [...Map.groupBy(accepted, ({ listener }) => listener).values()];
   for (const { request, tokens, isAboveLimit } of buckets.flatMap((own) => replayTokenBucket(own, limit))) {
     const { server, session, report, isFull } = request;
     if (isAboveLimit)

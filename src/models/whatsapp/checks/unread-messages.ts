@@ -9,7 +9,6 @@ import {
   sameValue,
   sentence,
   type Verdict,
-  groupBy,
 } from 'capcheck/unstable/checkers';
 import { readDisplays } from './messages.ts';
 
@@ -26,7 +25,7 @@ export const UNREAD_MESSAGES: Guarantee = {
 
 /** Compares the results of `open` and `look` with the messages that the device had displayed. O(operations · messages). */
 export function checkUnreadMessages(history: History): Verdict {
-  const displays = groupBy(history.view(readDisplays), ({ user }) => user);
+  const displays = Map.groupBy(history.view(readDisplays), ({ user }) => user);
   const findings = new Findings();
   const lastOpened = new Map<string, number>();
   let read = 0;

@@ -3,7 +3,6 @@ import type { Operation } from '../../../history/operation.generated.ts';
 import { extraFields, extraText, OUTCOME_TEXT } from '../../../history/text/operation-text.ts';
 import { countOf, millisText, printable } from '../../../history/text/plain-text.ts';
 import { valueText } from '../../../history/text/values.ts';
-import { groupBy } from '../../../support/group-by.ts';
 import { ScrollTable, Section, TableHead, ValueCell } from '../document.tsx';
 import type { CaseView } from './case-view.ts';
 import { indicesText, type OperationRow, rowsNear, rowText } from './rows.ts';
@@ -112,7 +111,7 @@ const MAX = 1000;
  */
 export function ObservationsSection({ view }: { readonly view: CaseView }): VNode | null {
   const entries = view.history.operations.filter(({ process }) => typeof process === 'string' && process !== 'nemesis');
-  const groups = groupBy(entries, ({ f }) => f);
+  const groups = Map.groupBy(entries, ({ f }) => f);
   if (groups.size === 0) return null;
   return (
     <Section id="observations" title="Server observations">

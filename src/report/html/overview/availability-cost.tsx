@@ -2,7 +2,6 @@ import type { VNode } from 'preact';
 import { scaleLinear } from 'd3-scale';
 import { countLatencies, type Latencies, percentileOf } from '../../../checkers/core/claims/latencies.ts';
 import { countText, durationText, listText, words } from '../../../history/text/plain-text.ts';
-import { groupBy } from '../../../support/group-by.ts';
 import { ScrollTable, Section, TableHead, VerdictMark } from '../document.tsx';
 import { round } from '../timeline/layout.ts';
 import { MIN_SAMPLE, ShareBar, ShareText } from './share.tsx';
@@ -131,7 +130,7 @@ function CapChart(props: { readonly costs: readonly SystemCost[] }): VNode | nul
   const costs = props.costs.filter(({ cap, writes }) => cap !== undefined && writes.of > 0);
   if (costs.length < 2) return null;
   // Most CP systems answer no write and show no anomaly. They share a point, where their labels would pile up.
-  const points = [...groupBy(costs, (cost) => (isAtOrigin(cost) ? cost.cap : cost)).values()];
+  const points = [...Map.groupBy(costs, (cost) => (isAtOrigin(cost) ? cost.cap : cost)).values()];
   const shared = points.filter(({ length }) => length > 1);
   // Two layouts, since the text of a scaled-down picture would be illegible on a phone.
   return (

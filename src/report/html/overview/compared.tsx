@@ -3,7 +3,6 @@ import { scoreRuns } from '../../../checkers/core/claims/scorecard.ts';
 import type { VerdictKind } from '../../../checkers/core/verdict.ts';
 import { countOf, countText, partOf, words } from '../../../history/text/plain-text.ts';
 import type { RunResult } from '../../../search/plans/run-result.ts';
-import { groupBy } from '../../../support/group-by.ts';
 import { ScrollTable, Section, TableHead, VerdictMark } from '../document.tsx';
 import type { OtherRuns } from '../report-view.ts';
 
@@ -107,8 +106,8 @@ interface Comparison {
  * different seeds.
  */
 export function compareRuns(here: readonly RunResult[], there: readonly RunResult[]): Comparison {
-  const own = groupBy(here, settingOf);
-  const other = groupBy(there, settingOf);
+  const own = Map.groupBy(here, settingOf);
+  const other = Map.groupBy(there, settingOf);
   const common = [...own.keys()].filter((setting) => other.has(setting));
   return {
     common: common.length,

@@ -1,7 +1,6 @@
 import type { VNode } from 'preact';
 import { clipped, countOf, words } from '../../../history/text/plain-text.ts';
 import type { RunResult } from '../../../search/plans/run-result.ts';
-import { groupBy } from '../../../support/group-by.ts';
 import { caseCommand } from '../../command-line.ts';
 import { witnessOf } from '../case/case-view.ts';
 import { OtherCodeMark, Section } from '../document.tsx';
@@ -117,11 +116,11 @@ interface FailureGroup {
 function failureGroups(view: ReportView): readonly FailureGroup[] {
   const title = (result: RunResult): string =>
     `${result.system}: ${words(witnessOf({ result }, view.factsOf(result.system))?.guarantee ?? 'nothing')}`;
-  const links = groupBy(
+  const links = Map.groupBy(
     view.cases.filter(({ result }) => isBug(result) && isViolated(result)),
     ({ result }) => title(result),
   );
-  const failing = groupBy(view.groups.correct.filter(isViolated), title);
+  const failing = Map.groupBy(view.groups.correct.filter(isViolated), title);
   return [...new Set([...failing.keys(), ...links.keys()])].map((name) => {
     const own = links.get(name) ?? [];
     const open = own.filter(({ status }) => status !== 'fixed');

@@ -1,7 +1,6 @@
 import type { VNode } from 'preact';
 import { countOf, countText, listText, words } from '../../../history/text/plain-text.ts';
 import type { BoundaryRow } from '../../../search/campaign/boundary.ts';
-import { groupBy } from '../../../support/group-by.ts';
 import { ScrollTable, Section, TableHead } from '../document.tsx';
 import type { RecallSummary } from '../report-view.ts';
 
@@ -81,7 +80,7 @@ export function BoundaryTable({ rows }: { readonly rows: readonly BoundaryRow[] 
         The number of runs that violated each guarantee. Within the fault model there must be none. Outside it, the
         outlined guarantee must be violated, and others may be.
       </p>
-      {[...groupBy(rows, ({ system }) => system)].map(([system, own]) => (
+      {[...Map.groupBy(rows, ({ system }) => system)].map(([system, own]) => (
         <SystemBoundary key={system} system={system} rows={own} />
       ))}
     </Section>

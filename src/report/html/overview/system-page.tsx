@@ -6,7 +6,6 @@ import { canonicalText } from '../../../history/canonical.ts';
 import { countOf, countText, durationText, listText, words } from '../../../history/text/plain-text.ts';
 import { countMarks } from '../../../search/campaign/mark-counts.ts';
 import type { RunResult } from '../../../search/plans/run-result.ts';
-import { groupBy } from '../../../support/group-by.ts';
 import { type CaseView, caseViewOf } from '../case/case-view.ts';
 import { CapMark, ScrollTable, Section, TableHead, VerdictMark } from '../document.tsx';
 import { Exaggerations, exaggerationsOf } from '../exaggerations.tsx';
@@ -158,7 +157,7 @@ function TradeoffTable({ view }: { readonly view: ReportView }): VNode | null {
 
 /** Cases in which a variant and the correct system ran the same plan of a scenario, side by side; null without any. */
 function Incidents({ view }: { readonly view: ReportView }): VNode | null {
-  const byPlan = groupBy(
+  const byPlan = Map.groupBy(
     view.cases.filter((link): link is LoadedCase => link.failure !== undefined && isScripted(link.failure.run.plan)),
     ({ failure }) => canonicalText({ ...failure.run.plan, variant: null }),
   );

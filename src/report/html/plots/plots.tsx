@@ -11,7 +11,6 @@ import { stringifyJson } from '../../../history/json/exact-json.ts';
 import { countOf, countText, durationText, partOf, shareText } from '../../../history/text/plain-text.ts';
 import { isPair } from '../../../history/text/values.ts';
 import { partitionPoint } from '../../../support/binary-search.ts';
-import { groupBy } from '../../../support/group-by.ts';
 import type { CaseView } from '../case/case-view.ts';
 import { Section } from '../document.tsx';
 import { activePeriods } from '../timeline/active-periods.ts';
@@ -371,7 +370,7 @@ function outdatedAt(writes: KeyWrites | undefined, value: unknown): number {
 
 function indexWrites(all: readonly Invocation[]): ReadonlyMap<string, KeyWrites> {
   const writes = all.filter(({ invoke }) => isEntry(invoke.value));
-  const byKey = groupBy(writes, ({ invoke }) => stringifyJson((invoke.value as readonly unknown[])[0]));
+  const byKey = Map.groupBy(writes, ({ invoke }) => stringifyJson((invoke.value as readonly unknown[])[0]));
   return new Map([...byKey].map(([key, some]) => [key, indexKeyWrites(some)]));
 }
 

@@ -12,7 +12,6 @@ import { extraFields, extraText } from '../../../history/text/operation-text.ts'
 import { formatPart } from '../../../history/text/part.ts';
 import { listText } from '../../../history/text/plain-text.ts';
 import { type Fields, isFields, plainValue } from '../../../history/text/values.ts';
-import { groupBy } from '../../../support/group-by.ts';
 import { NANOS_PER_MICRO } from '../../../support/units.ts';
 import { type CaseView, causesOf, isNeeded, momentText } from '../case/case-view.ts';
 import { citedBy } from '../case/citations.ts';
@@ -227,7 +226,7 @@ export function electionsOf(view: CaseView): readonly (readonly Operation[])[] {
   const known = new Set(elected.map(groupOf));
   const all = [...elected, ...declaredLeaders(view).filter((entry) => !known.has(groupOf(entry)))];
   const groups = [
-    ...groupBy(
+    ...Map.groupBy(
       all.filter(({ time }) => time <= end),
       groupOf,
     ).values(),
@@ -252,7 +251,7 @@ function declaredLeaders({ history, claim }: CaseView): readonly Operation[] {
 }
 
 export function electionSteps(view: CaseView, elections: readonly Operation[]): readonly RunStep[] {
-  const together = groupBy(
+  const together = Map.groupBy(
     elections.filter((entry) => view.citations.of(entry) === undefined).toSorted((a, b) => a.index - b.index),
     ({ process, time }) => `${process} ${Math.floor(time / TOGETHER_NANOS)}`,
   );

@@ -4,7 +4,6 @@ import { isBrokenInvariant } from '../../../checkers/core/implicit-guarantees.ts
 import type { Invocation } from '../../../history/history.ts';
 import { scalarsOf } from '../../../history/mentions.ts';
 import { disagreementIn, ELECTED } from '../../../history/observations.ts';
-import { groupBy } from '../../../support/group-by.ts';
 import { NANOS_PER_MICRO } from '../../../support/units.ts';
 import type { CaseView } from '../case/case-view.ts';
 import { namedIn } from '../case/relevant.ts';
@@ -72,7 +71,7 @@ export function rankSteps(
 
   const requests = new Map(all.map(({ step }) => [step.id ?? NaN, step]));
   const arrivals = new Set(all.map(({ step }) => `${step.id} ${step.nanos}`));
-  const groups = groupBy(
+  const groups = Map.groupBy(
     all.filter(({ step }) => step.from !== step.node),
     (one) => {
       const { type, trigger = -1, nanos, isLoss } = one.step;
@@ -84,7 +83,7 @@ export function rankSteps(
   );
   const weighed = [...groups.values()].map((group) => ({ group, weight: Math.max(...group.map(weightOf)) }));
   // Each further group of a kind counts for less, starting from the violation, so that no kind crowds out the others.
-  const scored = [...groupBy(weighed, ({ group }) => group[0]!.kind).values()].flatMap((alike) =>
+  const scored = [...Map.groupBy(weighed, ({ group }) => group[0]!.kind).values()].flatMap((alike) =>
     alike
       .reverse()
       .sort((a, b) => b.weight - a.weight)
@@ -125,7 +124,7 @@ function subjects(
   const faultNanos = faults[0]?.fromNanos ?? Infinity;
   const isOfClients = citations.cited.some(({ invocation }) => invocation !== undefined);
   const firstNanos = Math.min(isOfClients ? Infinity : faultNanos, ...operations.map(({ invoke }) => invoke.time));
-  const kinds = groupBy(all, ({ kind }) => kind);
+  const kinds = Map.groupBy(all, ({ kind }) => kind);
   const elections = history.observations(ELECTED);
   const main = mainOperations(view);
   const observers = new Set(shownObservations(view).map(({ process }) => process));
@@ -179,9 +178,9 @@ function mentions(view: CaseView, all: readonly TracedStep[]): (step: TracedStep
 
 /** How much a step does: most for a loss, new data and a repeated effect, least for a detour and a repetition. */
 function actions(all: readonly TracedStep[]): (step: TracedStep) => number {
-  const effects = groupBy(all, ({ step }) => step.trigger);
-  const replies = groupBy(all, ({ step }) => step.replyTo);
-  const alike = groupBy(all, ({ step, content }) => `${step.from} ${content}`);
+  const effects = Map.groupBy(all, ({ step }) => step.trigger);
+  const replies = Map.groupBy(all, ({ step }) => step.replyTo);
+  const alike = Map.groupBy(all, ({ step, content }) => `${step.from} ${content}`);
   const written = new Set(all.flatMap(({ message }) => message?.calls?.flatMap(({ writes }) => writes) ?? []));
   const callers = new Set(all.flatMap(({ step, message }) => (message?.calls ? [`${step.from} ${step.node}`] : [])));
   return (one) => {

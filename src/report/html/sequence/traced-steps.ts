@@ -2,7 +2,6 @@
 import { isClockReading, patternOf } from '../../../history/text/plain-text.ts';
 import { type Fields, shown } from '../../../history/text/values.ts';
 import type { TracedAnnotation, TracedCall, TracedMessage, TracedRun, TracedWrite } from '../../../simulation/trace.ts';
-import { groupBy } from '../../../support/group-by.ts';
 import { NANOS_PER_MICRO } from '../../../support/units.ts';
 import { shortText } from '../case/short-sql.ts';
 import { briefValue } from './label.ts';
@@ -45,7 +44,7 @@ function messageSteps(messages: readonly TracedMessage[]): readonly TracedStep[]
   const transits = Float64Array.from(messages, transitOf).filter(Number.isFinite).sort();
   const median = transits[transits.length >> 1] ?? 0;
   const fastest = new Map<string, number>();
-  for (const [link, all] of groupBy(messages, linkOf))
+  for (const [link, all] of Map.groupBy(messages, linkOf))
     fastest.set(
       link,
       all.reduce((min, one) => Math.min(min, transitOf(one)), Infinity),

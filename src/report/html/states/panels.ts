@@ -3,7 +3,6 @@ import { isBrokenInvariant } from '../../../checkers/core/implicit-guarantees.ts
 import { disagreementIn } from '../../../history/observations.ts';
 import type { Operation } from '../../../history/operation.generated.ts';
 import { listText } from '../../../history/text/plain-text.ts';
-import { groupBy } from '../../../support/group-by.ts';
 import { NANOS_PER_MICRO } from '../../../support/units.ts';
 import type { CaseView } from '../case/case-view.ts';
 import { electionsOf } from '../sequence/history-steps.ts';
@@ -161,7 +160,7 @@ function chooseFrames(frames: readonly Frame[], commits: readonly Commit[], cent
   };
   const changes = changing(frames, ({ data }) => data);
   if (centre < 0) return changes.filter((frame, i) => isCommit(frame) || i >= changes.length - MAX.panelsWithoutLog);
-  const reigns = [...groupBy(changes, (frame) => frame.election ?? frame).values()];
+  const reigns = [...Map.groupBy(changes, (frame) => frame.election ?? frame).values()];
   const all = reigns.flatMap((reign) => (reign.some(isCommit) ? reign.filter(isCommit) : reign.slice(-1)));
   const few = all.length <= FEW_PANELS ? all : changing(all, ({ entries }) => [entries[centre]]);
   return few.filter((frame, i) => isCommit(frame) || i > few.length - MAX.panels);
@@ -181,7 +180,7 @@ function captionOf(
     return before.every((entry, at) => entry === undefined || !differ([entry, data[at]])) ? 'gained' : 'lost';
   };
   const changes = [
-    ...groupBy(
+    ...Map.groupBy(
       rows.map((row, i) => ({ row, verb: verbOf(row, i) })),
       ({ verb }) => verb,
     ),

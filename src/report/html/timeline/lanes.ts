@@ -1,5 +1,4 @@
 import { operationText } from '../../../history/text/operation-text.ts';
-import { groupBy } from '../../../support/group-by.ts';
 import type { CaseView } from '../case/case-view.ts';
 import type { Cited } from '../case/citations.ts';
 import type { OperationRow } from '../case/rows.ts';
@@ -39,7 +38,7 @@ function clientLanes(view: CaseView): readonly Lane[] {
     const toNanos = Math.max(invoke.time, completion?.time ?? view.endNanos);
     return { first: invoke, invocation, cited: view.citations.of(invoke), fromNanos: invoke.time, toNanos };
   });
-  return [...groupBy(all, ({ first }) => clientNumberOf(view, Number(first.process)))]
+  return [...Map.groupBy(all, ({ first }) => clientNumberOf(view, Number(first.process)))]
     .sort(([a], [b]) => a - b)
     .map(([client, items]) => {
       const [name = '', next, ...more] = new Set(items.map(({ first }) => view.wording.client(first.process)));
@@ -50,7 +49,7 @@ function clientLanes(view: CaseView): readonly Lane[] {
 
 function serverLanes({ citations }: CaseView): readonly Lane[] {
   const all = citations.cited.flatMap((cited) => (cited.invocation === undefined ? [{ ...cited, cited }] : []));
-  return [...groupBy(all, ({ first }) => String(first.process))]
+  return [...Map.groupBy(all, ({ first }) => String(first.process))]
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([name, items]) => ({ name, detail: /^(?:c\d+|nemesis)$/.test(name) ? '' : 'server', items }));
 }

@@ -1,5 +1,4 @@
 import { type BoundaryRow, isAsClaimed } from '../../../search/campaign/boundary.ts';
-import { groupBy } from '../../../support/group-by.ts';
 
 /** One line for each system and fault. */
 export function formatLines(rows: readonly BoundaryRow[]): string {
@@ -16,7 +15,7 @@ export function formatLines(rows: readonly BoundaryRow[]): string {
 
 /** One table for each system, with a row for each fault and a column for each guarantee that broke. */
 export function formatMarkdown(rows: readonly BoundaryRow[]): string {
-  return [...groupBy(rows, ({ system }) => system)]
+  return [...Map.groupBy(rows, ({ system }) => system)]
     .map(([system, own]) => {
       const names = Object.keys(own[0]?.violated ?? {});
       const shown = names.filter((name) => own.some(({ violated }) => (violated[name] ?? 0) > 0));

@@ -11,7 +11,6 @@ import { WARNING } from '../../../checkers/core/guarantee.ts';
 import type { Claim } from '../../../definition/systems/claim.ts';
 import type { System } from '../../../definition/systems/system.ts';
 import { listText } from '../../../history/text/plain-text.ts';
-import { groupBy } from '../../../support/group-by.ts';
 import { describeClientView } from '../../html/faults.ts';
 import { formatTable } from './table.ts';
 import { count, describeExercised, describeMicros, paintVerdict } from './words.ts';
@@ -60,7 +59,7 @@ export function notesOf(score: Score): readonly string[] {
   const unknown = score.guarantees.filter(
     ({ runs, reason }) => runs.unknown > 0 && reason !== undefined && score.caveats?.includes(reason) !== true,
   );
-  const undecided = [...groupBy(unknown, ({ reason }) => reason)].map(
+  const undecided = [...Map.groupBy(unknown, ({ reason }) => reason)].map(
     ([reason, own]) => `${listText(own.map(({ name }) => name))}: ${reason}`,
   );
   // A search that stops at a failure has not had the time to choose every kind.

@@ -1,6 +1,5 @@
 // Turns findings into accepted differences, and finds the accepted differences that no longer occur.
 import { compareCanonically } from '../../../history/canonical.ts';
-import { groupBy } from '../../../support/group-by.ts';
 import {
   type AcceptedDifference,
   appliesTo,
@@ -82,7 +81,7 @@ export function extendBaseline(analysis: TestAnalysis, old: Baseline): Baseline 
 
 /** Groups entries by finding name. Format 1 has no names, so its entries are grouped by operations and reason. */
 export function byFinding(entries: readonly KnownDifference[]): ReadonlyMap<string, readonly KnownDifference[]> {
-  return groupBy(
+  return Map.groupBy(
     entries,
     ({ finding, operations, reason }) => finding ?? `${operations?.join(' + ') ?? 'all'}: ${reason}`,
   );
@@ -141,7 +140,7 @@ function columnsFor(
   const outcomes = analysis.copies.flatMap(({ trials, specification }) =>
     [...trials.keys()].map((trial) => specification.outcomeOf(trial)),
   );
-  const rows = groupBy(
+  const rows = Map.groupBy(
     outcomes.flatMap((outcome) => [...outcome.rows, ...outcome.replies.values()]),
     ({ change }) => change.table,
   );
@@ -169,7 +168,7 @@ function entryOf(trial: Trial, { table, column, damage }: Difference, { finding,
 }
 
 function distinct(entries: readonly KnownDifference[]): readonly KnownDifference[] {
-  return [...groupBy(entries, (entry) => `${nameEntry(entry)} ${entry.needsFault} ${entry.needsFailure}`).values()].map(
-    ([first]) => first!,
-  );
+  return [
+    ...Map.groupBy(entries, (entry) => `${nameEntry(entry)} ${entry.needsFault} ${entry.needsFailure}`).values(),
+  ].map(([first]) => first!);
 }

@@ -1,5 +1,4 @@
 // Finds the calls that an actor uses to claim work. Waiting right after a claim is like being later in the queue.
-import { groupBy } from '../../../support/group-by.ts';
 import { includes, isDenied } from './call-log.ts';
 import { isJob, isPoll } from './experiment.ts';
 import { skipsIn } from './skipped-rows.ts';
@@ -107,7 +106,7 @@ function shareData(
   const isWrittenAgain = (table: string): boolean => {
     const writes = loop.filter((call) => includes(call.writes, table) && call.kind === 'write' && !isDenied(call));
     const rows = changes.filter((change) => includes([table], change.table)).length;
-    return [...groupBy(writes, ({ name }) => name).values()].some(({ length }) => length > Math.max(1, rows));
+    return [...Map.groupBy(writes, ({ name }) => name).values()].some(({ length }) => length > Math.max(1, rows));
   };
   return calls!
     .flatMap((call) => (call.actor === position || isDenied(call) ? [] : call.writes))

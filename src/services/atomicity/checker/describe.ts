@@ -1,7 +1,6 @@
 import type { Anomaly } from '../../../checkers/core/verdict.ts';
 import { clipped, listText, words } from '../../../history/text/plain-text.ts';
 import { cite, type Sentence, sentence } from '../../../history/text/sentence.ts';
-import { groupBy } from '../../../support/group-by.ts';
 import { isFlaw } from './accept.ts';
 import type { TestAnalysis } from './analysis.ts';
 import { mainDifferences } from './causes.ts';
@@ -40,7 +39,7 @@ export function anomaliesOf({ causes, copies }: TestAnalysis): readonly Anomaly[
 
 /** The names of a cause's other experiments, plus their damage where it differs from the first finding's. */
 export function otherExperiments(findings: readonly Finding[]): readonly string[] {
-  const [, ...others] = groupBy(findings, ({ trial }) => nameExperiment(trial.experiment));
+  const [, ...others] = Map.groupBy(findings, ({ trial }) => nameExperiment(trial.experiment));
   return others.map(([name, [one]]) =>
     nameAnomaly(one!) === nameAnomaly(findings[0]!) ? name : `${name} (${nameAnomaly(one!)})`,
   );
@@ -133,7 +132,7 @@ export function adviceOn(finding: Finding): readonly string[] {
 
 /** One line for each kind of warning and place, without a final period. */
 export function describeWarnings({ warnings }: TestAnalysis): readonly string[] {
-  const groups = groupBy(warnings, ({ warning, differences }) =>
+  const groups = Map.groupBy(warnings, ({ warning, differences }) =>
     [warning!.name, ...differingTables(differences)].join(),
   );
   return [...groups.values()].map((own) => {
@@ -153,7 +152,7 @@ export function describeDifferences(finding: Finding): Sentence {
 
 /** The sentences that show a finding to be wrong without a look at its rows. */
 export function keyFactsOf(finding: Finding): readonly string[] {
-  const flaws = groupBy(finding.differences.filter(isFlaw), ({ table }) => table);
+  const flaws = Map.groupBy(finding.differences.filter(isFlaw), ({ table }) => table);
   const facts = [...flaws].map(([table, own]) => {
     const { damage, actual } = own[0]!;
     if (damage === 'broken-invariant') return String(actual!.change.after!['message']);
@@ -178,7 +177,7 @@ function describeRows(finding: Finding): Sentence {
   const visible = ranked.filter(
     ({ column, actual, expected }) => !column || columnValueOf(actual!, column) !== columnValueOf(expected!, column),
   );
-  const rows = [...groupBy(visible.length > 0 ? visible : ranked, (one) => rowOf(one).change).values()];
+  const rows = [...Map.groupBy(visible.length > 0 ? visible : ranked, (one) => rowOf(one).change).values()];
   const shown = rows.slice(0, MAX_ROWS).map((own) => describeRowDifference(own, replyOf));
   if (rows.length > MAX_ROWS) shown.push(sentence`and ${cite.count(rows.length - MAX_ROWS, 'more row')}`);
   const failed = diagnosis.calls.find(({ reply }) => reply?.isError);

@@ -1,5 +1,4 @@
 import CRC32 from 'crc-32';
-import { groupBy } from '../../../support/group-by.ts';
 import type { DifferenceKind } from './accept.ts';
 import { areAlike, type Cell, isBlank, isTime } from './masks.ts';
 import { cellAfter, isReplyTable, type MaskedRow } from './outcome.ts';
@@ -56,7 +55,7 @@ function without(rows: readonly MaskedRow[], differences: readonly Difference[])
 /** Pairs each new row with an equal row if possible, and otherwise with the most similar one. */
 function compareValues(actual: readonly MaskedRow[], expected: readonly MaskedRow[]): readonly Difference[] {
   const groupOf = ({ identity, change }: MaskedRow): string => identity ?? change.table;
-  const unmatched = new Map([...groupBy(expected, groupOf)].map(([group, rows]) => [group, new Set(rows)]));
+  const unmatched = new Map([...Map.groupBy(expected, groupOf)].map(([group, rows]) => [group, new Set(rows)]));
   const rest = actual.filter((row) => {
     const twins = unmatched.get(groupOf(row)) ?? new Set();
     for (const twin of twins) if (comparePair(row, twin).length === 0) return !twins.delete(twin);
@@ -135,7 +134,7 @@ function compareCopies(actual: MaskedRow, expected: MaskedRow): readonly Differe
 function withReferences(all: readonly MaskedRow[]): readonly MaskedRow[] {
   let rows: readonly MaskedRow[] = all.filter((row) => cellsOf(row).some(([, { generated }]) => generated.length > 0));
   for (let depth = 0; depth < MAX_DEPTH; depth++) {
-    const places = groupBy(rows.flatMap(placesIn), ({ value }) => value);
+    const places = Map.groupBy(rows.flatMap(placesIn), ({ value }) => value);
     const colours = new Map(
       [...places].map(([value, own]) => [value, CRC32.str(String(own.map(({ place }) => place).sort()))]),
     );

@@ -1,7 +1,6 @@
 // Decides whether trials that match no serial order amount to a finding.
 import { canonicalText } from '../../../history/canonical.ts';
 import { isEffect } from '../../../history/effects.ts';
-import { groupBy } from '../../../support/group-by.ts';
 import { type Classification, classify } from './classify.ts';
 import { type Difference, differingTables, placesOf } from './differences.ts';
 import { inOrder, isRequest } from './experiment.ts';
@@ -26,7 +25,7 @@ export interface Finding extends TrialComparison {
 
 /** Groups trials by experiment, regardless of their repair time. */
 export function byExperiment(compared: readonly TrialComparison[]): readonly (readonly TrialComparison[])[] {
-  return [...groupBy(compared, ({ trial }) => canonicalText({ ...trial.experiment, repairMillis: 0 })).values()];
+  return [...Map.groupBy(compared, ({ trial }) => canonicalText({ ...trial.experiment, repairMillis: 0 })).values()];
 }
 
 /** The finding that the trials of one experiment show, if any. */
@@ -61,7 +60,7 @@ export function findingOf(all: readonly TrialComparison[], specification: Specif
 export function repeatedAmong(all: readonly TrialComparison[]): readonly TrialComparison[] {
   const different = all.filter((one) => isImmediate(one, all) && one.differences.length > 0);
   const worse = different.filter(({ warning }) => warning === undefined);
-  const groups = groupBy(worse.length > 0 ? worse : different, ({ differences }) =>
+  const groups = Map.groupBy(worse.length > 0 ? worse : different, ({ differences }) =>
     differingTables(differences).join(),
   );
   const [alike = []] = [...groups.values()].sort((a, b) => b.length - a.length);

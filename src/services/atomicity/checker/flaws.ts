@@ -1,7 +1,6 @@
 // Outcomes that are wrong even if a serial order has them too.
 import { canonicalText } from '../../../history/canonical.ts';
 import { isEffect, isPayment } from '../../../history/effects.ts';
-import { groupBy } from '../../../support/group-by.ts';
 import type { Difference } from './differences.ts';
 import { isJob, isRequest } from './experiment.ts';
 import type { MaskedRow, TrialOutcome } from './outcome.ts';
@@ -37,7 +36,7 @@ export function repeatedEffectsIn(
   if (trial.experiment.kind !== 'interruption' || repliesOf(trial).length < 2 || singles.length === 0) return [];
   const hasActed = trial.actors.some((actor) => isRequest(actor) && actor.outcome !== 'ok' && actor.hasEffects);
   const effects = rows.filter(({ change }) => isEffect(change.table));
-  return [...groupBy(effects, ({ change }) => change.table)].flatMap(([table, own]) => {
+  return [...Map.groupBy(effects, ({ change }) => change.table)].flatMap(([table, own]) => {
     const usual = Math.max(...singles.map(({ changes }) => changes.filter((one) => one.table === table).length));
     const hasCopies = new Set(own.map(({ change }) => canonicalText(change.after))).size < own.length;
     const isRepeated = usual > 0 && (hasActed || hasCopies || isPayment(table));

@@ -1,6 +1,5 @@
 // Separates a value into the parts that must be equal, those that may be renamed, and those that may vary a little.
 import { compareCanonically } from '../../../history/canonical.ts';
-import { groupBy } from '../../../support/group-by.ts';
 import { distanceBetween, isNow, nameTime, type NumberRange, splitAtTimes, type Timestamp } from './times.ts';
 import { extentOf, isNumber, isUuid, type TextToken, tokenEnd, tokenRunsOf } from './tokens.ts';
 import type { Trial } from './trial.ts';
@@ -61,7 +60,7 @@ export function mask(value: unknown, column: string, options: MaskOptions): Cell
     list(items, path, isOrdered) {
       options.onShapes?.('list', path, items.map(shapeOf));
       if (isOrdered && !options.variation.at(path).isUnordered) return enclose('[', items, ']');
-      const groups = [...groupBy(items, shapeOf)].sort(([a], [b]) => compareCanonically(a, b));
+      const groups = [...Map.groupBy(items, shapeOf)].sort(([a], [b]) => compareCanonically(a, b));
       return enclose(
         '[',
         groups.map(([, alike]) => withCommas(alike)),

@@ -1,6 +1,5 @@
 // Builds a result's notes: which differences were accepted, and what was not tested.
 import { countOf } from '../../../history/text/plain-text.ts';
-import { groupBy } from '../../../support/group-by.ts';
 import { covers, nameEntry } from './accept.ts';
 import type { TestAnalysis } from './analysis.ts';
 import { byFinding, unusedAmong } from './baseline.ts';
@@ -14,7 +13,7 @@ export function analysisNotes(analysis: TestAnalysis): readonly string[] {
   const { accept, compared, copies } = analysis;
   const unused = unusedAmong(accept, analysis);
   const used = compared.flatMap(({ differences, exceptions }) => (differences.length === 0 ? exceptions : []));
-  const uses = [...groupBy(used, (name) => name)].map(([name, all]) => `${name} (${countOf(all.length, 'trial')})`);
+  const uses = [...Map.groupBy(used, (name) => name)].map(([name, all]) => `${name} (${countOf(all.length, 'trial')})`);
   return [
     ...suggestQueues(analysis),
     ...accept.map((entry) =>
@@ -67,7 +66,7 @@ function suggestInvariant({ copies }: TestAnalysis): readonly string[] {
 
 function uncontestedSafeguards({ copies, causes }: TestAnalysis): readonly string[] {
   const all = causes.length > 0 ? [] : copies.flatMap(({ limits }) => Object.entries(limits?.safeguards ?? {}));
-  return [...groupBy(all, ([name]) => name)].flatMap(([name, own]) =>
+  return [...Map.groupBy(all, ([name]) => name)].flatMap(([name, own]) =>
     own.some(([, isContested]) => isContested) ? [] : [name],
   );
 }
@@ -100,7 +99,7 @@ function suggestQueues(analysis: TestAnalysis): readonly string[] {
   const queues = analysis.copies
     .flatMap(({ limits }) => limits?.suspectedQueues ?? [])
     .filter(({ names, hasFinding }) => hasFinding || names.some((name) => gaps.includes(name)));
-  return [...groupBy(queues, ({ names }) => names[0])].map(
+  return [...Map.groupBy(queues, ({ names }) => names[0])].map(
     ([stem, [queue]]) =>
       `${stem} looks like a job queue. If the following declaration covers none of your own data, add it to the workloads.atomic() options: queues: [${queue!.declaration}]`,
   );

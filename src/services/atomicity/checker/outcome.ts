@@ -1,6 +1,5 @@
 // The rows, effects and replies of a trial, with their values masked.
 import { canonicalText, sameValue } from '../../../history/canonical.ts';
-import { groupBy } from '../../../support/group-by.ts';
 import { type Cell, type Generated, mask, type MaskOptions, showCell } from './masks.ts';
 import { repliesOf, type Reply, type Row, type RowChange, type Trial } from './trial.ts';
 import { flattenRow, leavesIn } from './values.ts';
@@ -85,7 +84,7 @@ export function outcomeOf(options: MaskOptions): TrialOutcome {
         const leaves = leavesIn((isOld ? before : after).get(column), column, trial);
         const cellsOf = (own: typeof leaves): readonly Cell[] =>
           own.map(({ path, value }) => mask(value, `${change.table}.${path}`, { ...options, isOld }));
-        return new Map([...groupBy(leaves, ({ path }) => path)].map(([path, own]) => [path, cellsOf(own)]));
+        return new Map([...Map.groupBy(leaves, ({ path }) => path)].map(([path, own]) => [path, cellsOf(own)]));
       },
       show: (cell) => showCell(cell, numberOf),
     };
@@ -123,10 +122,10 @@ export function learnShapes(variation: Variation, runs: readonly Trial[]): void 
   const found: { kind: 'list' | 'text'; path: string; shapes: readonly string[]; trial: Trial }[] = [];
   for (const trial of runs)
     outcomeOf({ variation, trial, onShapes: (kind, path, shapes) => found.push({ kind, path, shapes, trial }) });
-  for (const own of groupBy(found, ({ kind, path }) => kind + path).values()) {
+  for (const own of Map.groupBy(found, ({ kind, path }) => kind + path).values()) {
     const { kind, path } = own[0]!;
     const countVariants = (textOf: (shapes: readonly string[]) => string): number => {
-      const byRun = [...groupBy(own, ({ trial }) => trial).values()];
+      const byRun = [...Map.groupBy(own, ({ trial }) => trial).values()];
       return new Set(byRun.map((all) => String(all.map(({ shapes }) => textOf(shapes)).sort()))).size;
     };
     const variants = countVariants((shapes) => shapes.join());

@@ -1,4 +1,3 @@
-import { groupBy } from '../../../support/group-by.ts';
 import { distanceBetween, splitAtTimes, type Timestamp } from './times.ts';
 import { isNumber, isUuid, type TextToken, tokenRunsOf } from './tokens.ts';
 import type { Row, RowChange, Trial } from './trial.ts';
@@ -116,7 +115,7 @@ function samplesOf(run: Trial, rows: readonly RowChange[]): Samples {
     return ids.has(text) || LONG_INTEGER.test(text) ? 'number' : 'quantity';
   };
   const samples = new Map<string, Sample>();
-  for (const [path, own] of groupBy(leaves, (leaf) => leaf.path)) {
+  for (const [path, own] of Map.groupBy(leaves, (leaf) => leaf.path)) {
     const sample: Sample = { tokens: [], times: [] };
     for (const { text } of own)
       for (const part of splitAtTimes(text, run))

@@ -8,7 +8,6 @@ import type { CaseView } from '../../../report/html/case/case-view.ts';
 import { ScrollTable } from '../../../report/html/document.tsx';
 import type { FailureCase } from '../../../report/html/report-view.ts';
 import { causeFile } from '../../../search/cases/saved-run.ts';
-import { groupBy } from '../../../support/group-by.ts';
 import type { TestAnalysis } from '../checker/analysis.ts';
 import { ANOMALIES, FIXES } from '../checker/anomalies.ts';
 import { analysisOf } from '../checker/atomicity.ts';
@@ -156,7 +155,7 @@ function Snippet({ title, text }: { readonly title: string; readonly text: strin
 function ExperimentMatrix({ analysis: { copies, compared, causes } }: { readonly analysis: TestAnalysis }): VNode {
   const names = copies[0]!.scope.operations;
   const isTested = coveredBy(copies.flatMap(({ scope, limits }) => (limits === undefined ? [] : [scope])));
-  const trials = groupBy(compared, ({ trial }) => operationsOf(trial.experiment).join());
+  const trials = Map.groupBy(compared, ({ trial }) => operationsOf(trial.experiment).join());
   const cellOf = (...operations: readonly string[]): VNode => {
     const isOwn = ({ trial }: { readonly trial: Trial }): boolean =>
       operationsOf(trial.experiment).join() === operations.toSorted().join();

@@ -1,7 +1,6 @@
 import type { VNode } from 'preact';
 import { countOf } from '../../../history/text/plain-text.ts';
 import { ScrollTable, ValueCell } from '../../../report/html/document.tsx';
-import { groupBy } from '../../../support/group-by.ts';
 import { columnValueOf, describeRow, nameOutcome } from '../checker/describe.ts';
 import { type Difference, rowOf, unchanged } from '../checker/differences.ts';
 import { type Actor, isJob, kindOf } from '../checker/experiment.ts';
@@ -36,7 +35,7 @@ export function RowsTable({ finding }: { readonly finding: Finding }): VNode {
     one.damage === 'broken-invariant' ? outcomes[0]!.rows : rowOf(one),
   );
   const lines = new Map(
-    [...groupBy(rows, (row) => row.identity ?? row.change.table)].map(([line, [first]]) => [line, first!]),
+    [...Map.groupBy(rows, (row) => row.identity ?? row.change.table)].map(([line, [first]]) => [line, first!]),
   );
   // For every serial order, show at least one row that differs from the trial.
   for (const { differences } of serial.map((one) => specification.compareWith(trial, one)))

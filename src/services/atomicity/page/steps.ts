@@ -1,6 +1,5 @@
 // Formats a trial's calls for reports and the console.
 import { shortText } from '../../../report/html/case/short-sql.ts';
-import { groupBy } from '../../../support/group-by.ts';
 import { mainDifferences } from '../checker/causes.ts';
 import { differingTables, inData } from '../checker/differences.ts';
 import { nameActor } from '../checker/experiment.ts';
@@ -102,7 +101,7 @@ export function barsOf(steps: readonly CallRow[], actor: number): readonly Trans
       : [],
   );
   const bars: TransactionBar[] = [];
-  for (const own of groupBy(members, ({ transaction }) => transaction).values()) {
+  for (const own of Map.groupBy(members, ({ transaction }) => transaction).values()) {
     const [first, last] = [own[0]!.at, own.at(-1)!.at];
     if (first === last && !steps[first]!.isRelevant) continue;
     const taken = new Set(bars.filter((bar) => bar.last >= first).map((bar) => bar.lane));
@@ -125,7 +124,7 @@ function relevantCalls(finding: Finding): readonly TrialCall[] {
   const differing = differingTables(mainDifferences(finding)).map((table) => table.toLowerCase());
   const isAboutReplies = inData(finding.differences).length === 0;
   const allWrites = calls.filter(({ kind }) => kind === 'write');
-  const writes = [...groupBy(allWrites, ({ actor }) => actor).values()].flatMap((own) => {
+  const writes = [...Map.groupBy(allWrites, ({ actor }) => actor).values()].flatMap((own) => {
     const direct = own.filter((call) => call.writes.some((table) => differing.includes(table.toLowerCase())));
     return direct.length > 0 ? direct : own;
   });

@@ -1,5 +1,4 @@
 // Background work outside of trials.
-import { groupBy } from '../../../support/group-by.ts';
 import { writtenBy } from '../experiments/data-call.ts';
 import { PAUSE_MILLIS, REPAIR_MILLIS } from '../experiments/timing.ts';
 import type { ActiveActor } from './active-actor.ts';
@@ -48,7 +47,7 @@ async function parkRounds(scheduler: Scheduler, millis: number): Promise<void> {
 
 function registerPollers({ actorTable }: Scheduler): void {
   const rounds = actorTable.actors.filter(({ kind, origin }) => kind !== undefined && origin !== 'fork');
-  for (const own of groupBy(rounds, loopOf).values()) {
+  for (const own of Map.groupBy(rounds, loopOf).values()) {
     const job = own[0]!.kind!;
     const [host] = own[0]!.hosts;
     if (!actorTable.pollers.has(job))
@@ -79,7 +78,7 @@ function noteRareJobs(scheduler: Scheduler): void {
 
 function surplusRounds({ actorTable }: Scheduler): readonly ActiveActor[] {
   const parked = actorTable.actors.filter(({ isPoll, isParked }) => isPoll && isParked);
-  return [...groupBy(parked, loopOf).values()].flatMap((own) => own.slice(0, -MAX_PARKED_ROUNDS));
+  return [...Map.groupBy(parked, loopOf).values()].flatMap((own) => own.slice(0, -MAX_PARKED_ROUNDS));
 }
 
 function loopOf({ kind, hosts }: ActiveActor): string {

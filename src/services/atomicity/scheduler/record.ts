@@ -1,5 +1,4 @@
 // Turns the actors of a finished trial into plain data.
-import { groupBy } from '../../../support/group-by.ts';
 import { plainActor } from '../checker/experiment.ts';
 import type { FinishedActor, TableAccess, TrialCall } from '../checker/trial.ts';
 import { type DataCall, isDurable, mayWrite } from '../experiments/data-call.ts';
@@ -28,11 +27,11 @@ export function trialCallsOf(
   actors: readonly (ActiveActor | undefined)[],
   { actorTable }: Scheduler,
 ): readonly TrialCall[] {
-  const boundaries = groupBy(actorTable.traffic.boundaries, ({ transaction }) => transaction);
+  const boundaries = Map.groupBy(actorTable.traffic.boundaries, ({ transaction }) => transaction);
   const calls = [...actorTable.log].flatMap((call): TrialCall[] =>
     actors.includes(call.owner) ? [{ ...plainCall(call), actor: actors.indexOf(call.owner) }] : [],
   );
-  const transactions = groupBy(calls, ({ transaction }) => transaction);
+  const transactions = Map.groupBy(calls, ({ transaction }) => transaction);
   return calls.flatMap((call) => {
     const siblings = transactions.get(call.transaction)!;
     const position = siblings.indexOf(call);
@@ -94,7 +93,7 @@ function accessesOf(calls: readonly DataCall[]): readonly TableAccess[] {
     const isUnknown = runsCode || (kind === 'write' && writes.length === 0);
     return kind === 'commit' ? [] : [{ reads, writes: isUnknown ? [...writes, '*'] : writes }];
   });
-  return [...groupBy(all, (access) => JSON.stringify(access)).values()].map((own) => ({
+  return [...Map.groupBy(all, (access) => JSON.stringify(access)).values()].map((own) => ({
     ...own[0]!,
     count: own.length,
   }));

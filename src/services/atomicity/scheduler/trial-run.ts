@@ -1,5 +1,4 @@
 // Runs one trial of an experiment, starting from the saved data and restoring it afterwards.
-import { groupBy } from '../../../support/group-by.ts';
 import { type Experiment, isJob, type Job, kindOf, waitMillisOf } from '../checker/experiment.ts';
 import type { FinishedActor, Trial } from '../checker/trial.ts';
 import { shareData } from '../experiments/conflicts.ts';
@@ -152,7 +151,7 @@ function haveInterleaved(runs: readonly ActorRun[]): boolean {
   const causes = (request: FinishedActor, job: FinishedActor): boolean =>
     !isJob(request) && job.readyTurn !== undefined && job.caller === request.caller;
   return active.some(({ actor, calls }) => {
-    const parts = groupBy(calls, ({ turn }) => turn > (actor.heldTurn ?? Infinity)).values();
+    const parts = Map.groupBy(calls, ({ turn }) => turn > (actor.heldTurn ?? Infinity)).values();
     const others = active.filter(
       (one) => one.actor !== actor && !causes(actor, one.actor) && !causes(one.actor, actor),
     );

@@ -5,7 +5,6 @@ import { clipped, countOf } from '../../../history/text/plain-text.ts';
 import { cite, type Sentence, sentence, sentenceOf } from '../../../history/text/sentence.ts';
 import { isFields } from '../../../history/text/values.ts';
 import { attempt } from '../../../support/attempt.ts';
-import { groupBy } from '../../../support/group-by.ts';
 
 const MAX_MESSAGE_LENGTH = 1_000;
 /** Values up to this length are compared on one line. */
@@ -52,7 +51,9 @@ export function assertedValues(error: Error): readonly Scalar[] {
   const sides = [actual, expected].map((side) =>
     typeof side === 'number' ? [] : scalarsOf(JSON.parse(jsonOf(side) ?? 'null')),
   );
-  const differing = [...groupBy(sides.flat(), ({ text }) => text).values()].filter(({ length }) => length % 2 === 1);
+  const differing = [...Map.groupBy(sides.flat(), ({ text }) => text).values()].filter(
+    ({ length }) => length % 2 === 1,
+  );
   const words =
     generatedMessage === true
       ? []

@@ -1,5 +1,4 @@
 import { canonicalText } from '../../../history/canonical.ts';
-import { groupBy } from '../../../support/group-by.ts';
 import type { Row, RowChange } from '../../atomicity/checker/trial.ts';
 import type { StoreCapabilities } from './capabilities.ts';
 
@@ -27,7 +26,7 @@ export interface TableVersions {
  * column.
  */
 export function compareTables(tables: readonly TableVersions[]): readonly RowChange[] {
-  return [...groupBy(tables, ({ schema, table }) => `${schema}.${table}`).values()].flatMap((partitions) => {
+  return [...Map.groupBy(tables, ({ schema, table }) => `${schema}.${table}`).values()].flatMap((partitions) => {
     const { table, schema, fullName, key } = partitions[0]!;
     const place = schema === null ? {} : { '(schema)': schema };
     const rows = (version: 'old' | 'now'): readonly Row[] =>
@@ -50,7 +49,7 @@ export function changesOfTable(
   now: readonly Row[],
 ): readonly RowChange[] {
   const identify = (row: Row): string => canonicalText(key.length === 0 ? row : key.map((column) => row[column]));
-  const left = new Map([...groupBy(old, identify)].map(([identity, rows]) => [identity, [...rows]]));
+  const left = new Map([...Map.groupBy(old, identify)].map(([identity, rows]) => [identity, [...rows]]));
   const changed = now.flatMap((after) => {
     const before = left.get(identify(after))?.pop() ?? null;
     return canonicalText(before) === canonicalText(after) ? [] : [{ table, key, before, after }];

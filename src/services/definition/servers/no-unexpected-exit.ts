@@ -8,7 +8,6 @@ import { describeCode, describeExit, type Exit } from '../../../history/text/exi
 import { cite, sentence, sentenceOf } from '../../../history/text/sentence.ts';
 import { nameOfKind } from '../../../nemesis/faults/custom.ts';
 import { namesDamagedFile } from '../../../nemesis/faults/disk-damage.ts';
-import { groupBy } from '../../../support/group-by.ts';
 import { findDefinition } from '../tests/defined-faults.ts';
 import { allHosts, roleOf, type TestContent } from '../tests/test.ts';
 import { type ServerOptions, stateless } from './server-options.ts';
@@ -30,7 +29,10 @@ export function noUnexpectedExit(test: Servers): Guarantee {
       .observations('exit')
       .filter(({ process }) => allHosts(test).includes(String(process)))
       .map((entry) => ({ entry, excuse: excuseOf(test, history, entry) }));
-    const groups = groupBy(exits, ({ entry, excuse }) => `${entry.process} ${(entry.value as Exit).code} ${excuse}`);
+    const groups = Map.groupBy(
+      exits,
+      ({ entry, excuse }) => `${entry.process} ${(entry.value as Exit).code} ${excuse}`,
+    );
     return [...groups.values()].map((alike) => ({ ...alike[0]!, count: alike.length }));
   };
   return {

@@ -1,6 +1,5 @@
 // Damage to durable data, as in Jepsen's `bitflip` and `truncate-file`, and in TigerBeetle's simulated storage.
 import { type DamageKind, type DiskFile, type RandomInt, SECTOR_BYTES } from '../../../simulation/disk-files.ts';
-import { groupBy } from '../../../support/group-by.ts';
 
 export interface DataFile extends Omit<DiskFile, 'isDeleted'> {
   readonly bytes: Buffer;
@@ -84,7 +83,7 @@ function withoutOldSnapshots<File extends { readonly path: string }>(files: read
     const order = name.replaceAll(NUMBER, (digits) => digits.padStart(MAX_DIGITS, '0'));
     return { file, order, series: folder + name.replaceAll(NUMBER, '#') };
   });
-  const old = [...groupBy(snapshots, ({ series }) => series).values()].flatMap((series) =>
+  const old = [...Map.groupBy(snapshots, ({ series }) => series).values()].flatMap((series) =>
     series.filter(({ order }) => series.some((other) => other.order > order)),
   );
   return files.filter((file) => !old.some((snapshot) => snapshot.file === file));

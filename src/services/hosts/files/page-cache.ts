@@ -12,7 +12,6 @@ import {
 } from '../../../simulation/disk-files.ts';
 import { hashText, mix } from '../../../simulation/hash.ts';
 import type { Host } from '../../../simulation/host.ts';
-import { groupBy } from '../../../support/group-by.ts';
 import { damageFile, type DataFile } from './damage.ts';
 import type { ByteRange, ContentChange } from './file-changes.ts';
 import type { Fate } from './rollback.ts';
@@ -312,7 +311,7 @@ export abstract class PageCache implements DiskFiles {
   }
 
   #loseNames(lose: (saved: ReadonlySet<UnsyncedName>) => readonly UnsyncedName[]): void {
-    const folders = [...groupBy(this.#names.changes, ({ from, to }) => (to ?? from)!.folder)];
+    const folders = [...Map.groupBy(this.#names.changes, ({ from, to }) => (to ?? from)!.folder)];
     // Compute the ids first, because undoing a rename may change a folder's path.
     const ids = folders.map(([folder]) => this.#idOf(folder));
     const lost = new Set(

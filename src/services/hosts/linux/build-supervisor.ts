@@ -7,7 +7,7 @@ import { compileC, compilerInputs } from '../../support/compile-c.ts';
 import { hashOf } from '../../support/disk-cache.ts';
 
 const SOURCES = 'src/services/hosts/linux';
-const LIBRARY_FLAGS = ['-std=gnu11', '-O2', '-shared', '-fPIC'];
+const LIBRARY_FLAGS = ['-std=gnu23', '-O2', '-shared', '-fPIC'];
 
 /**
  * Compiles the supervisor unless the cache has it, and returns its path.
@@ -16,7 +16,7 @@ const LIBRARY_FLAGS = ['-std=gnu11', '-O2', '-shared', '-fPIC'];
  */
 export function buildSupervisor(): string {
   const files = readdirSync(packageFile(`${SOURCES}/c`)).map((name) => `${SOURCES}/c/${name}`);
-  return build('supervisor', files.sort(), ['-std=gnu11', '-D_GNU_SOURCE', '-Og']);
+  return build('supervisor', files.sort(), ['-std=gnu23', '-D_GNU_SOURCE', '-Og']);
 }
 
 /** Like `buildSupervisor`, for `preload/mutex.c`. It links no C library, so that it works with the program's own. */

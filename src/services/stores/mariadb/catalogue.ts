@@ -1,4 +1,3 @@
-import { groupBy } from '../../../support/group-by.ts';
 import type { Catalogue, Relation } from '../sql/footprint.ts';
 import { sqlRequest } from '../sql/statement.ts';
 import { qualifiedName, type SchemaObject, type Session } from './session.ts';
@@ -23,7 +22,7 @@ export async function readReferences({ query, isTested }: Session): Promise<Fore
     from information_schema.referential_constraints
     where constraint_schema ${isTested} and concat(update_rule, delete_rule) regexp 'CASCADE|SET'`);
   const cascading = new Set(rules.map(idOf));
-  return [...groupBy(parts, idOf)].map(([id, key]) => ({
+  return [...Map.groupBy(parts, idOf)].map(([id, key]) => ({
     child: key[0]!,
     parent: { db: key[0]!.parentDb, name: key[0]!.parent },
     columns: key.map(({ field, parentField }) => [field, parentField]),
@@ -72,7 +71,7 @@ export async function readCatalogue(
         return { name, parts: reads, runsCodeOn: runsCode ? 'access' : null };
       }),
     ],
-    uniqueKeys: [...groupBy(keyParts, (part) => qualifiedName(part) + part.id).values()].map((key) => ({
+    uniqueKeys: [...Map.groupBy(keyParts, (part) => qualifiedName(part) + part.id).values()].map((key) => ({
       table: key[0]!.name.toLowerCase(),
       columns: key.map(({ field }) => field),
     })),

@@ -1,5 +1,4 @@
 import { isUtf8 } from 'node:buffer';
-import { groupBy } from '../../../support/group-by.ts';
 import type { Row } from '../../atomicity/checker/trial.ts';
 import type { TableVersions } from '../../definition/nodes/snapshot.ts';
 import type { ForeignKeyConstraint } from './catalogue.ts';
@@ -46,7 +45,7 @@ export function listTables({ query, isTested }: Session): Promise<Table[]> {
 /** @param cascades the foreign keys along which the copies will be searched */
 export async function copyTables(session: Session, cascades: readonly ForeignKeyConstraint[]): Promise<SavedTable[]> {
   const { query, isTested, own } = session;
-  const columnsOf = groupBy(
+  const columnsOf = Map.groupBy(
     await query<Column>(`select table_schema as db, table_name as name, column_name as field, data_type as type,
         column_key = 'PRI' as isKey, extra regexp '(VIRTUAL|STORED) GENERATED' as isComputed,
         column_key <> '' and is_nullable = 'NO' and coalesce(character_octet_length, 0) <= ${MAX_LOCATOR.bytes}

@@ -1,4 +1,3 @@
-import { groupBy } from '../../../support/group-by.ts';
 import type { ServiceCall } from '../../definition/calls/call.ts';
 import type { Footprint, StoreCapabilities } from '../../definition/nodes/capabilities.ts';
 import { isBuiltInFunction } from './functions.ts';
@@ -45,9 +44,9 @@ export function inspect(catalogue: Catalogue): StoreCapabilities['catalogue'] {
 
 /** Implements `catalogue.footprintOf`. */
 function footprintsIn(catalogue: Catalogue): (call: ServiceCall) => Footprint {
-  const relations = groupBy(catalogue.relations, ({ name }) => name);
-  const keysFrom = groupBy(catalogue.foreignKeys, ({ child }) => child);
-  const keysTo = groupBy(catalogue.foreignKeys, ({ parent }) => parent);
+  const relations = Map.groupBy(catalogue.relations, ({ name }) => name);
+  const keysFrom = Map.groupBy(catalogue.foreignKeys, ({ child }) => child);
+  const keysTo = Map.groupBy(catalogue.foreignKeys, ({ parent }) => parent);
   const named = (name: string): readonly Relation[] =>
     relations.get(name) ?? [{ name, parts: [], runsCodeOn: 'access' }];
   const rootsOf = (names: ReadonlySet<string>): string[] => [

@@ -114,7 +114,7 @@ export class ZooKeeperSession {
 
   private constructor(socket: Net.Socket) {
     this.#socket = socket;
-    socket.on('data', (data) => this.#receive(data));
+    socket.on('data', (data: Buffer) => this.#receive(data));
     socket.on('error', (error) => this.#fail(error));
     socket.on('close', () => this.#fail(new Error('the server closed the connection')));
   }

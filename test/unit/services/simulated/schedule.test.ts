@@ -4,7 +4,6 @@ import { drawPlan } from '../../../../src/search/plans/draw-plan.ts';
 import { node } from '../../../../src/services/definition/nodes/node.ts';
 import type { TestDefinition } from '../../../../src/services/definition/tests/test-definition.ts';
 import { redis } from '../../../../src/services/stores/redis/redis.ts';
-import { groupBy } from '../../../../src/support/group-by.ts';
 import { set } from '../../../../src/workloads/catalogue/objects.ts';
 import { serviceTest, unstartedSystem } from '../../../helpers/service-test.ts';
 
@@ -46,7 +45,7 @@ test('most faults begin within 256 ms after an operation', () => {
 
 test('every kind of a run occurs before any is repeated', () => {
   for (const { faults } of drawPlans({ faults: ['pause', 'crash', 'delay', 'reset'] })) {
-    const counts = [...groupBy(faults, ({ kind }) => kind).values()].map(({ length }) => length);
+    const counts = [...Map.groupBy(faults, ({ kind }) => kind).values()].map(({ length }) => length);
     expect(Math.max(...counts) - Math.min(...counts)).toBeLessThanOrEqual(1);
   }
 });

@@ -3,10 +3,6 @@ import { currentProcess, type ProcessContext } from '../process/context.ts';
 import { defineLazily, variable } from './patch.ts';
 import { SimulatedDate } from './time.ts';
 
-/**
- * Expose only the classes that this Node version has, so that a service that would fail for lack of a class also fails
- * in the simulation.
- */
 const CLASSES = [
   'Headers',
   'Request',
@@ -16,7 +12,7 @@ const CLASSES = [
   'MessageEvent',
   'CloseEvent',
   'EventSource',
-].filter((name) => name in globalThis);
+];
 
 type Undici = Readonly<Record<string, (...args: unknown[]) => unknown>>;
 

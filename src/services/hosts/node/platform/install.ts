@@ -1,4 +1,4 @@
-import { type AsyncHook, AsyncLocalStorage, AsyncResource, createHook } from 'node:async_hooks';
+import { type AsyncHook, AsyncResource, createHook } from 'node:async_hooks';
 import { EventEmitter } from 'node:events';
 import realProcess from 'node:process';
 import { clearImmediate, clearInterval } from 'node:timers';
@@ -94,8 +94,6 @@ function hideAsyncIds(promise: Promise<unknown>): Promise<unknown> {
   return promise;
 }
 
-const usedStorages = new Set<AsyncLocalStorage<unknown>>();
-
 const PROCESS_PATCHES: readonly Patch[] = [
   // Wrap ticks and microtasks so that their errors end only the simulated process, and so that they don't run after it
   // exits.
@@ -118,14 +116,6 @@ const PROCESS_PATCHES: readonly Patch[] = [
     return real({ ...config, args: config?.args ?? process.builtin<NodeJS.Process>('process').argv.slice(2) });
   }),
   patchMethod(Math, 'random', randomFraction),
-  // Track each AsyncLocalStorage so that it can be disabled after the run. Before Node 24, every enabled storage slows
-  // down all promises in the thread.
-  ...['run', 'enterWith'].map((name) =>
-    patchMethod(AsyncLocalStorage.prototype as AsyncLocalStorage<unknown>, name, function (_process, real, args) {
-      usedStorages.add(this);
-      return real.apply(this, args);
-    }),
-  ),
 ];
 
 let patches: readonly Patch[] | undefined;
@@ -166,8 +156,6 @@ export function installPlatform(): () => void {
   realResourceHook.enable();
   return () => {
     if (!wasInstalled) realResourceHook.disable();
-    for (const storage of usedStorages) storage.disable();
-    usedStorages.clear();
     for (const restore of restores) restore();
     restoreDefaults();
     forgetOverlays();

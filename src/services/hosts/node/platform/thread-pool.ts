@@ -1,6 +1,4 @@
 // Makes work deterministic that Node would otherwise do on other threads or after garbage collection.
-import realProcess from 'node:process';
-import { setFlagsFromString } from 'node:v8';
 import zlib from 'node:zlib';
 import { type Patch, patchMethod, THREAD_POOL_MICROS } from './patch.ts';
 
@@ -9,10 +7,6 @@ interface Wasm {
   readonly Module: new (bytes: unknown) => object;
   readonly Instance: new (module: object, imports: unknown) => object;
 }
-
-/** Bytes of code that a function executes before V8 optimizes it. */
-const DEFAULT_TIERING_BUDGET = 1_800_000;
-const LATE_TIERING_BUDGET = 2_000_000_000;
 
 const wasm = Reflect.get(globalThis, 'WebAssembly') as Wasm;
 const RealModule = wasm.Module;
@@ -23,21 +17,7 @@ function compileOnce(bytes: ArrayBufferView | ArrayBuffer): object {
   const buffer = ArrayBuffer.isView(bytes)
     ? Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength)
     : Buffer.from(bytes);
-  const key = buffer.toString('latin1');
-  if (!compiled.has(key)) compiled.set(key, compileForShortUse(bytes));
-  return compiled.get(key)!;
-}
-
-/** Compiles a module with V8's optimizer postponed. Optimizing the HTTP parser costs more time than it saves. */
-function compileForShortUse(bytes: unknown): object {
-  // The flag must be reset afterwards, and its default is known only for the V8 of Node 20.
-  if (!realProcess.versions.v8.startsWith('11.')) return new RealModule(bytes);
-  setFlagsFromString(`--wasm-tiering-budget=${LATE_TIERING_BUDGET}`);
-  try {
-    return new RealModule(bytes);
-  } finally {
-    setFlagsFromString(`--wasm-tiering-budget=${DEFAULT_TIERING_BUDGET}`);
-  }
+  return compiled.getOrInsertComputed(buffer.toString('latin1'), () => new RealModule(bytes));
 }
 
 const CachedModule = new Proxy(RealModule, { construct: (_, [bytes]) => compileOnce(bytes as ArrayBuffer) });
@@ -65,9 +45,13 @@ function zlibPatches(create: () => zlib.Gzip): readonly Patch[] {
 }
 
 export function threadPoolPatches(): readonly Patch[] {
-  const streams = ['Gzip', 'BrotliCompress', 'BrotliDecompress', 'ZstdCompress', 'ZstdDecompress']
-    .map((name) => Reflect.get(zlib, `create${name}`) as (() => zlib.Gzip) | undefined)
-    .filter((create) => create !== undefined);
+  const streams = [
+    zlib.createGzip,
+    zlib.createBrotliCompress,
+    zlib.createBrotliDecompress,
+    zlib.createZstdCompress,
+    zlib.createZstdDecompress,
+  ];
   return [
     ...streams.flatMap(zlibPatches),
     { owner: wasm, apply: () => Reflect.set(wasm, 'Module', CachedModule) },

@@ -52,8 +52,7 @@ describe('HTTP between simulated processes', () => {
     expect(output['app']).toEqual([names.filter((name) => name in globalThis).join()]);
   });
 
-  it('opens a WebSocket', async ({ skip }) => {
-    skip(!('WebSocket' in globalThis), 'needs Node 22');
+  it('opens a WebSocket', async () => {
     const { output } = await runPrograms({
       'api.cjs': `require('http').createServer().listen(80).on('upgrade', ({ headers }, socket) => {
         const accept = require('crypto').hash('sha1', headers['sec-websocket-key'] + '258EAFA5-E914-47DA-95CA-C5AB0DC85B11', 'base64');

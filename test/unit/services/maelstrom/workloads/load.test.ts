@@ -5,7 +5,6 @@ import { History } from '../../../../../src/history/history.ts';
 import { type MaelstromOptions, maelstromWorkload } from '../../../../../src/services/maelstrom/workloads/catalogue.ts';
 import { LATENCY_STATISTICS } from '../../../../../src/services/maelstrom/workloads/program-workload.ts';
 import { scheduleOperations } from '../../../../../src/services/maelstrom/workloads/schedule.ts';
-import { groupBy } from '../../../../../src/support/group-by.ts';
 import { Random } from '../../../../../src/workloads/random.ts';
 import { proxyTo, runNodes } from '../../../../helpers/maelstrom/run-nodes.ts';
 import type { Step } from '../../../../helpers/maelstrom/transaction-nodes.ts';
@@ -21,7 +20,7 @@ function operationsFor(name: string, options: MaelstromOptions = {}) {
 test('the load fills its duration, half of it reads, and clients beyond the concurrency only read at the end', () => {
   const operations = operationsFor('broadcast');
   const load = operations.filter(({ phase }) => phase === 'chaos');
-  const byClient = groupBy(load, ({ client }) => client);
+  const byClient = Map.groupBy(load, ({ client }) => client);
   expect([...byClient.keys()].sort()).toEqual(['c1', 'c2']);
   for (const own of byClient.values()) {
     const endMicros = own.at(-1)!.earliestMicros;
@@ -37,7 +36,7 @@ test('transactions keep the limits of their options, and the final ones read eve
   const stepsIn = (phase: string) =>
     operations.filter((one) => one.phase === phase).flatMap(({ value }) => value as Step[]);
   expect(new Set(operations.map(({ value }) => (value as Step[]).length))).toEqual(new Set([1, 2]));
-  const appends = groupBy(
+  const appends = Map.groupBy(
     stepsIn('chaos').filter(([f]) => f === 'append'),
     ([, key]) => key,
   );

@@ -1,7 +1,6 @@
 // Gives the sockets and servers of `net` simulated handles; see internals.ts.
 import net from 'node:net';
 import { Socket } from 'node:net';
-import { versions } from 'node:process';
 import { ANY_IPV6 } from '../../../tcp/addresses.ts';
 import type { ProcessContext } from '../../process/context.ts';
 import { stepForWrite } from '../../process/steps.ts';
@@ -10,9 +9,6 @@ import { ConnectionHandle } from './connection-handle.ts';
 import { IDLE_TIMER_PATCHES } from './idle-timer.ts';
 import { hiddenField, hiddenKey, libuvStatus } from './internals.ts';
 import { ListenerHandle } from './listener-handle.ts';
-
-/** Node 20 reports success for a write that `destroy` has cut short. */
-const HIDES_CANCELLATION = versions.node.startsWith('20.');
 
 /** Flags of `uv_tcp_bind`. */
 const IPV6_ONLY = 1;
@@ -76,7 +72,7 @@ const WRITE_PATCHES: readonly Patch[] = [
         setPendingBytes(this, 0);
         this._unrefTimer();
       }
-      if (code === undefined || (this.destroyed && HIDES_CANCELLATION)) done();
+      if (code === undefined) done();
       else done(Object.assign(new Error(`write ${code}`), { errno: libuvStatus(code), code, syscall: 'write' }));
     });
     hasWaited = handle.writeQueueSize > 0;

@@ -36,11 +36,7 @@ interface Target {
   readonly file: string;
 }
 
-const NODE_LOADS_TYPESCRIPT = Boolean(Reflect.get(process.features, 'typescript'));
-
 const CONDITIONS = new Set(['node', 'import', 'module-sync', 'node-addons']);
-/** Node 20 still calls attributes assertions. */
-const IS_OLD = Number.parseInt(process.versions.node) < 22;
 
 /**
  * Returns a built-in module's export names. The names for `domain` are hard-coded, because loading it would alter every
@@ -182,12 +178,7 @@ export class EsmLoader {
         statements.next();
         return () => this.#registry.whileLoading(file, () => statements.next());
       },
-      load: (request) => {
-        const target = this.#resolve(request, file);
-        if (!NODE_LOADS_TYPESCRIPT && needsJiti(target.file) && !this.#substitutes.has(target.file))
-          throw unknownExtension(target.file);
-        return this.#load(target);
-      },
+      load: (request) => this.#load(this.#resolve(request, file)),
     });
     this.#records.set(url, record);
     return record;
@@ -235,14 +226,13 @@ function checkImport(target: Target, attributes: ModuleRequest['attributes']): v
     if (!isBuiltin(url)) throw codedError('ERR_UNKNOWN_BUILTIN_MODULE', `No such built-in module: ${url}`);
   } else if (!url.startsWith('data:'))
     throw codedError('ERR_UNSUPPORTED_ESM_URL_SCHEME', `Cannot import ${url}: the scheme must be file, data or node`);
-  const refuse = (oldCode: string, code: string, problem: string): never => {
-    throw codedError(`ERR_IMPORT_${IS_OLD ? oldCode : `ATTRIBUTE_${code}`}`, `Module "${url}" ${problem}`, TypeError);
+  const refuse = (code: string, problem: string): never => {
+    throw codedError(`ERR_IMPORT_ATTRIBUTE_${code}`, `Module "${url}" ${problem}`, TypeError);
   };
   const { type, ...others } = attributes;
-  for (const key of Object.keys(others))
-    refuse('ATTRIBUTE_UNSUPPORTED', 'UNSUPPORTED', `cannot have the import attribute "${key}"`);
+  for (const key of Object.keys(others)) refuse('UNSUPPORTED', `cannot have the import attribute "${key}"`);
   if (type === (isJson(target) ? 'json' : undefined)) return;
-  if (type === undefined) refuse('ASSERTION_TYPE_MISSING', 'MISSING', 'needs an import attribute of "type: json"');
-  if (type === 'json') refuse('ASSERTION_TYPE_FAILED', 'TYPE_INCOMPATIBLE', 'is not of type "json"');
-  refuse('ASSERTION_TYPE_UNSUPPORTED', 'UNSUPPORTED', `cannot have the type ${JSON.stringify(type)}`);
+  if (type === undefined) refuse('MISSING', 'needs an import attribute of "type: json"');
+  if (type === 'json') refuse('TYPE_INCOMPATIBLE', 'is not of type "json"');
+  refuse('UNSUPPORTED', `cannot have the type ${JSON.stringify(type)}`);
 }

@@ -12,8 +12,8 @@ const known = new Map<string, { readonly source: string; readonly names: Readonl
 
 type Exports = Record<string, unknown>;
 
-/** Since version 23, Node offers the default export of CommonJS under a second name. */
-const WHOLE_COMMONJS = Number.parseInt(process.versions.node) >= 23 ? ['default', 'module.exports'] : ['default'];
+/** Node offers the default export of CommonJS under a second name. */
+const WHOLE_COMMONJS = ['default', 'module.exports'];
 
 abstract class ForeignModule extends ModuleRecord {
   readonly #bindings = new Map<string, ExportBinding | undefined>();

@@ -43,7 +43,7 @@ const nameOf = (node: Identifier | Literal): string => (node.type === 'Identifie
 
 /** Keeps the line numbers. @throws SyntaxError with a field `loc` */
 export function translateModule(source: string): { script: string; isAsync: boolean; linking: ModuleInterface } {
-  const program = parseModule(source);
+  const program = parse(source, { sourceType: 'module', ranges: true });
   const nodes = walkTree(program);
   const { analyze } = createRequire(import.meta.url)('eslint-scope') as typeof EslintScope;
   const scopes = analyze(program as never, { ecmaVersion: 2025, sourceType: 'module', ignoreEval: true });
@@ -63,17 +63,6 @@ export function translateModule(source: string): { script: string; isAsync: bool
     isAsync: topLevel.some(isAwait),
     linking: { requests, imports: [...imports.values()], exports, stars },
   };
-}
-
-function parseModule(source: string): Program {
-  try {
-    return parse(source, { sourceType: 'module', ranges: true });
-  } catch (error) {
-    const { pos } = error as { pos: number };
-    // Before version 22, Node also accepts the older keyword for import attributes.
-    if (Number.parseInt(process.versions.node) >= 22 || !source.startsWith('assert', pos)) throw error;
-    return parseModule(source.slice(0, pos) + source.slice(pos).replace('assert', 'with  '));
-  }
 }
 
 function isAwait(node: AnyNode): boolean {

@@ -23,8 +23,6 @@ const SPACE = {
   files: 2 ** 22,
   ffree: 2 ** 21,
 };
-/** Only newer versions of Node have this option in the asynchronous `stat`. */
-const STAT_MAY_FIND_NOTHING = String(realFs.promises.stat).includes('throwIfNoEntry');
 /** Node doesn't export this class. */
 const BIGINT_STATS = Object.getPrototypeOf(realFs.statSync(process.execPath, { bigint: true })) as object;
 
@@ -88,9 +86,7 @@ export function attributeOperations({ process, names, descriptors }: FileSystem,
     return {
       [`${prefix}stat`](file, options) {
         const steps = withInode('stat', file, (inode) => statsOf(process, inode, optionOf(options, 'bigint') === true));
-        const mayBeMissing =
-          (form === 'blocking' || (prefix === '' && STAT_MAY_FIND_NOTHING)) &&
-          optionOf(options, 'throwIfNoEntry') === false;
+        const mayBeMissing = (form === 'blocking' || prefix === '') && optionOf(options, 'throwIfNoEntry') === false;
         return mayBeMissing ? ignoring(['ENOENT', 'ENOTDIR'], steps) : steps;
       },
       [`${prefix}chown`]: (file, uid, gid) => set('chown', file, ownerOf(uid, gid)),
