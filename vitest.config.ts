@@ -28,7 +28,7 @@ function tier(name: string, test: NonNullable<TestProjectInlineConfiguration['te
       // Each worker loads a module once, not once per test file.
       isolate: false,
       // Tiers and later runs reuse transformed modules.
-      experimental: { fsModuleCache: true },
+      fsModuleCache: true,
       ...test,
       exclude: [...defaultExclude, ...(test.exclude ?? [])],
       // Some environments ask for colours, and texts are compared as they are.

@@ -5,6 +5,7 @@
 import assert from 'node:assert/strict';
 import { pathToFileURL } from 'node:url';
 import type * as Capcheck from '../../src/api/unstable/search.ts';
+import type { Plan } from '../../src/definition/plan.ts';
 
 const [seeds = '1000', ...given] = process.argv.slice(2);
 const names = given.length > 0 ? given : ['payments', 'lock', 'jobs', 'cache', 'checkout'];
@@ -46,7 +47,7 @@ assert(Math.max(...mebibytes) <= MAX_GROWTH * Math.max(...early), 'memory grows'
 
 for (const name of names) {
   const { system, run } = await load(`examples/${name}/${name}.ts`);
-  let failure: { plan: Capcheck.Plan; signature: Capcheck.Signature } | undefined;
+  let failure: { plan: Plan; signature: Capcheck.Signature } | undefined;
   for (let seed = 1; seed <= 100 && failure === undefined; seed++) {
     const checked = run(seed);
     const signature = capcheck.signatureOf(checked.result.claimResult, system, null);
