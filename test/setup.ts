@@ -1,5 +1,5 @@
 // Runs before each test file.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, beforeEach, type RunnerTestCase, vi } from 'vitest';
 import { shellWord } from '../src/support/shell-words.ts';
 import { seedFromEnvironment } from './helpers/seeds.ts';
@@ -8,15 +8,6 @@ const DEFAULT_PROPERTY_SEED = 20;
 const propertySeed = seedFromEnvironment('CAPCHECK_PROPERTY_SEED') ?? DEFAULT_PROPERTY_SEED;
 
 fc.configureGlobal({ seed: propertySeed });
-
-// Most tests don't await `fc.assert`, since it throws at once for a synchronous property. From fast-check 5 on, it
-// always returns a promise, and those tests would end before their property has failed.
-const asserted: unknown = fc.assert(
-  fc.property(fc.boolean(), () => true),
-  { numRuns: 1 },
-);
-if (asserted !== undefined)
-  throw new Error('fc.assert has become asynchronous; await every call, then remove this check');
 
 // Test files share a thread and its modules, so each must leave the process as it found it.
 const environment = { ...process.env };

@@ -1,7 +1,6 @@
 // Runs the reference systems under arbitrary plans, one for each seed, and writes a case for each failure.
 // Run: npm run soak -- plans [SYSTEM …] [--seeds 1..300] [--shrink]
 import { parseArgs } from 'node:util';
-import fc from 'fast-check';
 import { parseSeeds } from '../../src/cli/options/arguments.ts';
 import type { System } from '../../src/definition/systems/system.ts';
 import { writeCase } from '../../src/search/cases/case-file.ts';
@@ -13,6 +12,7 @@ import { clusterOf } from '../../test/helpers/any-plan/cluster.ts';
 import type { Outline } from '../../test/helpers/any-plan/outline.ts';
 import { holdsUnderAnyPlan } from '../../test/helpers/any-plan/property.ts';
 import { systemNamed, SYSTEMS } from '../../test/helpers/bundled.ts';
+import { runDetailsOf } from '../../test/helpers/run-details.ts';
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
@@ -20,7 +20,7 @@ const { values, positionals } = parseArgs({
 });
 const { first, last } = parseSeeds('--seeds', values.seeds);
 
-function soak(system: System): void {
+async function soak(system: System): Promise<void> {
   const started = process.cpuUsage();
   const counts = { failed: 0, guarantees: 0, exercised: 0, changes: 0, refused: 0 };
   for (let seed = first; seed <= last; seed++) {
@@ -33,7 +33,7 @@ function soak(system: System): void {
         counts.refused += clusterOf(system, outline).refusals.length;
       };
     });
-    const { counterexample, errorInstance } = fc.check(property, {
+    const { counterexample, errorInstance } = await runDetailsOf(property, {
       seed: hashText(`${system.name}/${seed}`),
       numRuns: 1,
       endOnFailure: !values.shrink,
@@ -68,4 +68,4 @@ function save(system: System, seed: number, outline: Outline): string {
 }
 
 tuneV8();
-for (const system of positionals.length === 0 ? SYSTEMS : positionals.map(systemNamed)) soak(system);
+for (const system of positionals.length === 0 ? SYSTEMS : positionals.map(systemNamed)) await soak(system);

@@ -1,7 +1,7 @@
 // Random sequences of edits and commands, compared with a model of the overview's rules.
 import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test, vi } from 'vitest';
 import { between, everyMatch, rowsOf, textOf } from '../helpers/report/html.ts';
 import { runCliIn, startCliHere } from '../helpers/run-cli-here.ts';
@@ -161,7 +161,7 @@ test('the overview agrees with its model after each command', async () => {
     [['longVariant', 'shortVariant', 'correct', 'shortVariant']],
   ];
   const steps = fc.array(step, { minLength: 1, maxLength: 14, size: 'max' });
-  await fc.assert(fc.asyncProperty(steps, follow), { examples, numRuns: examples.length + scaled(50) });
+  await fc.assert(fc.property(steps, follow), { examples, numRuns: examples.length + scaled(50) });
 });
 
 function projectWith(edition: Edition): Project {

@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';
 
 const FAILING_TESTS = `
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { seeds } from ${JSON.stringify(resolve('test/helpers/seeds.ts'))};
 describe('a suite', () => {

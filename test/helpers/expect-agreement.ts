@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect } from 'vitest';
 import type { Verdict } from '../../src/checkers/core/verdict.ts';
 import type { History } from '../../src/history/history.ts';
@@ -9,13 +9,13 @@ import { scaled } from './scale.ts';
 const MIN_OF_EACH = 20;
 
 /** Checks that a checker agrees with the definition, written out, on many histories. */
-export function expectAgreement(
+export async function expectAgreement(
   histories: fc.Arbitrary<History>,
   check: (history: History) => Verdict,
   isWrong: (history: History) => boolean,
   runs: number,
-): void {
-  expectBothOutcomes(histories, runs, (history) => {
+): Promise<void> {
+  await expectBothOutcomes(histories, runs, (history) => {
     const expected = isWrong(history);
     if ((check(history).verdict === 'violated') !== expected)
       expect.fail(`expected ${expected ? 'a' : 'no'} violation in:\n${linesOf(history)}`);
@@ -28,13 +28,13 @@ function linesOf({ operations }: History): string {
 }
 
 /** The same for one kind of anomaly. The definition reads the story that the history is made of, and so shares no reader. */
-export function expectSameAnomaly<Story>(
+export async function expectSameAnomaly<Story>(
   kind: string,
   stories: fc.Arbitrary<Story>,
   check: (story: Story) => Verdict,
   isWrong: (story: Story) => boolean,
-): void {
-  expectBothOutcomes(stories, 500, (story) => {
+): Promise<void> {
+  await expectBothOutcomes(stories, 500, (story) => {
     const expected = isWrong(story);
     expect(summaryOf(check(story)).split(' ').includes(kind)).toBe(expected);
     return expected;
@@ -42,14 +42,14 @@ export function expectSameAnomaly<Story>(
 }
 
 /** Runs a property that returns whether its input was wrong, and requires enough inputs of either outcome. */
-function expectBothOutcomes<Input>(
+async function expectBothOutcomes<Input>(
   inputs: fc.Arbitrary<Input>,
   runs: number,
   property: (input: Input) => boolean,
-): void {
-  const countRarerOutcome = (numRuns: number): number => {
+): Promise<void> {
+  const countRarerOutcome = async (numRuns: number): Promise<number> => {
     let wrong = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(inputs, (input) => {
         if (property(input)) wrong++;
       }),
@@ -58,6 +58,6 @@ function expectBothOutcomes<Input>(
     return Math.min(wrong, numRuns - wrong);
   };
   // A reduced sample can miss a rare outcome by chance; then the full one decides.
-  if (countRarerOutcome(scaled(runs)) <= scaled(MIN_OF_EACH))
-    expect(countRarerOutcome(runs)).toBeGreaterThan(MIN_OF_EACH);
+  if ((await countRarerOutcome(scaled(runs))) <= scaled(MIN_OF_EACH))
+    expect(await countRarerOutcome(runs)).toBeGreaterThan(MIN_OF_EACH);
 }

@@ -1,5 +1,5 @@
 // Small random services on three tables of two numbers each, with transactions, locks, a trigger and a function.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 export interface Statement {
   /**

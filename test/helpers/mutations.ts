@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect } from 'vitest';
 import { checkClaim } from '../../src/checkers/core/claims/check-claim.ts';
 import { History } from '../../src/history/history.ts';
@@ -26,12 +26,12 @@ export function cleanHistory(system: string, preset: string, seed: number): Hist
 }
 
 /** Tries a mutation on many of the lines that it fits. */
-export function expectDetection(history: History, { guarantee, isAnomaly, at, apply }: Mutation): void {
+export async function expectDetection(history: History, { guarantee, isAnomaly, at, apply }: Mutation): Promise<void> {
   const positions = at(history);
   expect(positions.length).toBeGreaterThan(2);
   const clean = checkClaim(history, { guarantees: guaranteesNamed(guarantee), tradeoffs: [] });
   expect(clean.verdict).not.toBe('violated');
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom(...positions), (position) => {
       const lines = apply(history.operations, position).map((line, index) => ({ ...line, index }));
       const { verdict } = checkClaim(new History(lines), { guarantees: guaranteesNamed(guarantee), tradeoffs: [] });

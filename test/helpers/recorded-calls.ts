@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect } from 'vitest';
 import type { CallReply, ServiceCall } from '../../src/services/definition/calls/call.ts';
 import { CallLayer } from '../../src/services/definition/calls/call-layer.ts';
@@ -64,7 +64,7 @@ export function replay(
 }
 
 /** Checks that traffic passes unchanged, and gives the same calls however it is split. Returns these. */
-export function expectSameInPieces(protocol: Protocol, traffic: Traffic): RecordedCalls {
+export async function expectSameInPieces(protocol: Protocol, traffic: Traffic): Promise<RecordedCalls> {
   const whole = new RecordedCalls(protocol);
   replay(whole, traffic);
   const sent = { fromClient: '', fromServer: '' };
@@ -74,6 +74,6 @@ export function expectSameInPieces(protocol: Protocol, traffic: Traffic): Record
     expect(replay(split, traffic, sizes).output).toEqual(sent);
     expect(split.calls).toEqual(whole.calls);
   });
-  fc.assert(property, { numRuns: 20, examples: [[[1]]] });
+  await fc.assert(property, { numRuns: 20, examples: [[[1]]] });
   return whole;
 }

@@ -60,7 +60,7 @@ test('the calls of mysql2 to MariaDB', async ({ skip }) => {
   await db.query("select '', null; delete from t");
   await db.end();
 
-  const { lines, calls, layer } = expectSameInPieces(mysqlProtocol, traffic);
+  const { lines, calls, layer } = await expectSameInPieces(mysqlProtocol, traffic);
   expect(lines.slice(2)).toEqual([
     "insert into t values (-1, 'é', '2030-01-02 03:04:05') → OK, 1 row",
     'insert into t values (2, NULL, NULL) → OK, 1 row',

@@ -33,15 +33,16 @@ function routine(...texts: readonly `${Step['verb']} ${Table}`[]): Routine {
 
 const locked = (unlocked: Routine): Routine => ({ ...unlocked, isLocked: true });
 
-test.for([...seeds(IS_RELEASE ? 30 : 3)])('generated service %i gets the verdict of the interpreter', (seed, context) =>
-  expectSameVerdict(context, generateService(seed)),
+test.for([...seeds(IS_RELEASE ? 30 : 3)])(
+  'generated service %i gets the verdict of the interpreter',
+  async (seed, context) => expectSameVerdict(context, await generateService(seed)),
 );
 
-test('a reader sees a job that has overtaken its own request', (context) =>
-  expectSameVerdict(context, generateService(103)));
+test('a reader sees a job that has overtaken its own request', async (context) =>
+  expectSameVerdict(context, await generateService(103)));
 
-test('a poller sees a request that has overtaken another operation', (context) =>
-  expectSameVerdict(context, generateService(911)));
+test('a poller sees a request that has overtaken another operation', async (context) =>
+  expectSameVerdict(context, await generateService(911)));
 
 const REWRITINGS = (['UPDATE', 'DELETE and INSERT'] as const).flatMap((writes) =>
   (['request', ...QUEUES] as const).map((start) => [writes, start] as const),

@@ -1,6 +1,6 @@
 // The rules of docs/reference/disk.md. Each case lists every state that they allow after a power loss: all of these
 // must occur, and no other.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { beforeEach, describe, expect, test } from 'vitest';
 import type { FileSystemName } from '../../src/simulation/disk-files.ts';
 import type { Simulation } from '../../src/simulation/simulation.ts';
@@ -113,7 +113,7 @@ describe('on all hosts', () => {
     const script = fc
       .array(call, { minLength: 30, maxLength: 40 })
       .map((calls) => calls.map((words) => words.join(' ')).join(';'));
-    const boots = fc.sample(fc.tuple(script, script, script), { seed: 1, numRuns: 12 });
+    const boots = await fc.sample(fc.tuple(script, script, script), { seed: 1, numRuns: 12 });
     const expected = await losePower('node', boots, 'posix', hasErrors);
     for (const host of ['command', 'overlay'] as const)
       expect(await losePower(host, boots, 'posix', hasErrors)).toEqual(expected);

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { compareRows, placesOf } from '../../src/services/atomicity/checker/differences.ts';
 import { learnValues, outcomeOf } from '../../src/services/atomicity/checker/outcome.ts';
@@ -56,9 +56,9 @@ function differences(actual: Trial, runSerially: () => Trial): readonly string[]
   return placesOf(compareRows(rowsOf(actual), rowsOf(expected), () => false));
 }
 
-function forEachEdit(check: (value: unknown, edit: unknown) => void): void {
+async function forEachEdit(check: (value: unknown, edit: unknown) => void): Promise<void> {
   const edited = tree.chain((value) => fc.tuple(fc.constant(value), fc.constantFrom(...editsOf(value))));
-  fc.assert(
+  await fc.assert(
     fc.property(edited, ([value, edit]) => check(value, edit)),
     { numRuns: scaled(500) },
   );
@@ -71,8 +71,8 @@ test.for<[string, (value: unknown, old: unknown) => Trial]>([
   ['JSON text', (value) => trialWith(inserted('t', { id: 1, text: JSON.stringify({ id: nextId(), value }) }))],
   ['an effect', (value) => trialWith({ table: 'effect:mail', key: [], before: null, after: { value } })],
   ['a reply', (body) => withReplies(trialWith(), { body })],
-])('changing, adding or removing any leaf of %s is a difference', ([, store]) => {
-  forEachEdit((value, edit) => {
+])('changing, adding or removing any leaf of %s is a difference', async ([, store]) => {
+  await forEachEdit((value, edit) => {
     for (const old of [value, edit, 'other']) {
       expect(differences(store(value, old), () => store(value, old))).toEqual([]);
       expect(differences(store(edit, old), () => store(value, old))).not.toEqual([]);
@@ -83,8 +83,8 @@ test.for<[string, (value: unknown, old: unknown) => Trial]>([
 test.for([
   ['UPDATE', updating],
   ['DELETE and INSERT', reinserting],
-] as const)('a lost %s is a difference exactly if it changes a leaf', ([, store]) => {
-  forEachEdit((value, edit) => {
+] as const)('a lost %s is a difference exactly if it changes a leaf', async ([, store]) => {
+  await forEachEdit((value, edit) => {
     expect(differences(trialWith(), () => store(value, value))).toEqual([]);
     expect(differences(trialWith(), () => store(edit, value))).not.toEqual([]);
   });

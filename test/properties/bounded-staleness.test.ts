@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { entry } from '../../src/checkers/core/operations/accesses.ts';
 import { checkStaleness, staleReads } from '../../src/checkers/staleness/check-staleness.ts';
@@ -19,9 +19,9 @@ const readsIn = (all: readonly TimedAccess[]) => all.filter(({ f, type }) => f =
 
 test.each([{ versions: 0 }, { versions: 2 }, { micros: 4_000 }])(
   'versions within %j: agrees with counting newer writes for each read',
-  (bound) => {
+  async (bound) => {
     const { versions = 0, micros = 0 } = bound;
-    expectSameAnomaly(
+    await expectSameAnomaly(
       'stale-beyond-bound',
       timedAccesses,
       (all) => checkStaleness(recordAccesses(all), { bound, operations, versioned: true }),
@@ -33,9 +33,9 @@ test.each([{ versions: 0 }, { versions: 2 }, { micros: 4_000 }])(
   },
 );
 
-test('the measure of stale reads agrees with a comparison of all triples of operations', () => {
+test('the measure of stale reads agrees with a comparison of all triples of operations', async () => {
   let total = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(timedAccesses, (drawn) => {
       // A write stores the step at which it begins, and a read returns one of the latest values of its key.
       const writes = drawn.filter(({ f, type }) => f === 'store' && type !== 'fail');

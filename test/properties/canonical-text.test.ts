@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { isDeepStrictEqual } from 'node:util';
 import { expect, test } from 'vitest';
 import { canonicalText, ValueTable } from '../../src/history/canonical.ts';
@@ -15,8 +15,8 @@ const { value } = fc.letrec((tie) => ({
   }),
 }));
 
-test('canonical texts and value numbers are equal exactly for deeply equal values', () => {
-  fc.assert(
+test('canonical texts and value numbers are equal exactly for deeply equal values', async () => {
+  await fc.assert(
     fc.property(value, value, (a, b) => {
       const table = new ValueTable();
       const equal = isDeepStrictEqual(a, b);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { CONVERGENCE } from '../../src/models/dynamo/checks/agreement.ts';
 import { COHERENT_ZONES } from '../../src/models/evcache/checks/coherent-zones.ts';
@@ -53,22 +53,22 @@ test.each([
   ['diverged-replicas', checkConvergence, (a: Held, b: Held) => a !== b],
   ['missing-replica', checkReplicaAgreement, (a: Held, b: Held) => a === undefined && b !== undefined],
   ['version-dispute', checkReplicaAgreement, differ],
-])('%s: comparing with the first copy agrees with all pairs of copies', (kind, check, isWrongPair) => {
+])('%s: comparing with the first copy agrees with all pairs of copies', async (kind, check, isWrongPair) => {
   const isWrong = ({ reports, core = SERVERS }: Story): boolean =>
     KEYS.some((key) => {
       const all = core.map((name) => reports.findLast(({ server }) => server === name)?.[key]);
       return all.some((a) => all.some((b) => isWrongPair(a, b)));
     });
-  expectSameAnomaly(kind, stories, (story) => check(recordingOf(story).history()), isWrong);
+  await expectSameAnomaly(kind, stories, (story) => check(recordingOf(story).history()), isWrong);
 });
 
-test('diverged-reads: comparing with the first read agrees with all pairs of reads', () => {
+test('diverged-reads: comparing with the first read agrees with all pairs of reads', async () => {
   const step = fc.record({
     f: fc.constantFrom('get', 'get', 'get', 'get', 'put'),
     key: fc.constantFrom(...KEYS),
     values: fc.shuffledSubarray([1, 2]),
   });
-  expectSameAnomaly(
+  await expectSameAnomaly(
     'diverged-reads',
     fc.array(step),
     (steps) => {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Tradeoff } from '../../src/checkers/core/guarantee.ts';
 import { REGISTER_OPERATIONS } from '../../src/checkers/core/operations/accesses.ts';
@@ -54,13 +54,13 @@ function undoes(story: readonly Access[], read: Access, update: Access): boolean
   return isHit(read) && update.does !== 'read' && isBefore(write!, update) && isBefore(update, read);
 }
 
-function expectSameMeasure(
+async function expectSameMeasure(
   tradeoff: Tradeoff,
   lineOf: (reported: Access) => readonly [f: string, value: unknown],
   count: (story: readonly Access[]) => readonly boolean[],
-): void {
+): Promise<void> {
   let total = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(STORIES, (story) => {
       const recording = new Recording();
       for (let step = 0; step < 50; step++)
@@ -84,20 +84,20 @@ function cacheLineOf({ does, item, value }: Access): readonly [string, unknown] 
   return ['put', [item, value]];
 }
 
-test('stale-hits agrees with a comparison of all triples of operations', () => {
-  expectSameMeasure(STALE_HITS, cacheLineOf, (story) =>
+test('stale-hits agrees with a comparison of all triples of operations', async () => {
+  await expectSameMeasure(STALE_HITS, cacheLineOf, (story) =>
     story.filter(isHit).map((read) => story.some((update) => undoes(story, read, update))),
   );
 });
 
-test('resurrected-entries agrees with a comparison of all triples of operations', () => {
-  expectSameMeasure(RESURRECTED_ENTRIES, cacheLineOf, (story) =>
+test('resurrected-entries agrees with a comparison of all triples of operations', async () => {
+  await expectSameMeasure(RESURRECTED_ENTRIES, cacheLineOf, (story) =>
     story.filter(isDeletion).map((deletion) => story.some((read) => undoes(story, read, deletion))),
   );
 });
 
-test('resurrected-tweets agrees with a comparison of all pairs of operations', () => {
-  expectSameMeasure(
+test('resurrected-tweets agrees with a comparison of all pairs of operations', async () => {
+  await expectSameMeasure(
     RESURRECTED_TWEETS,
     ({ does, item, value }) =>
       does === 'read'

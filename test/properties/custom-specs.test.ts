@@ -1,6 +1,6 @@
 // Random specs are finite automata. Each hides its states in values that differ in a way that a text would not show. The
 // oracle tries all orders on the automaton itself, and compares no states.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { checkLinearizability, createMonitor, historyFrom, linearizableModel, type Spec } from '../../src/api/index.ts';
 import { checkWithPorcupine } from '../../src/checkers/linearizability/second-opinion.ts';
@@ -91,12 +91,12 @@ function historyOf(all: readonly Call[]) {
   return historyFrom(records.sort((a, b) => a.time! - b.time!));
 }
 
-function expectAgreement(
+async function expectAgreement(
   maxChoices: number,
   check: (automaton: Automaton, all: readonly Call[]) => readonly string[],
-): void {
+): Promise<void> {
   const seen = new Set<string>();
-  fc.assert(
+  await fc.assert(
     fc.property(automata(maxChoices), calls, (automaton, all) => {
       fc.pre(all.some(({ output }) => output !== null));
       const expected = isLinearizable(automaton, all) ? 'holds' : 'violated';
@@ -111,8 +111,8 @@ function expectAgreement(
 
 test.each(Object.entries(ENCODINGS))(
   'all engines agree with brute force on states that differ in %s',
-  (_, encoding) => {
-    expectAgreement(2, (automaton, all) => {
+  async (_, encoding) => {
+    await expectAgreement(2, (automaton, all) => {
       const spec: Spec<{ value: unknown }> = {
         name: 'automaton',
         operations: ['apply'],
@@ -136,8 +136,8 @@ test.each(Object.entries(ENCODINGS))(
 
 test.each(Object.entries(ENCODINGS))(
   'linearizableModel agrees with brute force on states that differ in %s',
-  (_, encoding) => {
-    expectAgreement(1, (automaton, all) => {
+  async (_, encoding) => {
+    await expectAgreement(1, (automaton, all) => {
       const apply = (state: { value: unknown }, input: number): number => {
         const { next, output } = automaton[encoding.decode(state.value as never)]![input]![0]!;
         state.value = encoding.encode(next);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Disk } from '../../src/simulation/disk.ts';
 import { Kernel } from '../../src/simulation/kernel.ts';
@@ -50,8 +50,8 @@ const anyStep = fc.oneof(
   { weight: 2, arbitrary: fc.nat({ max: 1_500 }) },
 );
 
-test('a power loss leaves a state since the last completed sync, minus records from its end', () => {
-  fc.assert(
+test('a power loss leaves a state since the last completed sync, minus records from its end', async () => {
+  await fc.assert(
     fc.property(fc.array(anyStep, { maxLength: 30 }), fc.nat(), (steps, seed) => {
       const kernel = new Kernel(seed, undefined);
       const disk = new Disk(kernel, 1);

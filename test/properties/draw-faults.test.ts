@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { FaultField } from '../../src/nemesis/draw-fault.ts';
 import { drawFaults } from '../../src/nemesis/draw-faults.ts';
@@ -52,8 +52,8 @@ function drawn(seed: number, faultModel = EVERYTHING): readonly Fault[] {
 }
 
 describe('drawFaults', () => {
-  test('keeps to the preset and the fault model', () => {
-    fc.assert(
+  test('keeps to the preset and the fault model', async () => {
+    await fc.assert(
       fc.property(anyDraw, ({ faultModel, preset, servers, seed }) => {
         const field = fieldOf(faultModel, servers, preset);
         const { faults, healMicros = HEAL_MICROS } = drawFaults(new Random(`${seed}`), preset, field, seed);
@@ -77,8 +77,8 @@ describe('drawFaults', () => {
     );
   });
 
-  test("no clock ever exceeds the fault model's bound, however faults add up", () => {
-    fc.assert(
+  test("no clock ever exceeds the fault model's bound, however faults add up", async () => {
+    await fc.assert(
       fc.property(anyDraw, ({ faultModel, preset, servers, seed }) => {
         const faults = drawFaults(new Random(`${seed}`), preset, fieldOf(faultModel, servers, preset), seed).faults;
         const shifts = faults.flatMap((fault) => {
@@ -98,8 +98,8 @@ describe('drawFaults', () => {
     );
   });
 
-  test('lost disks are few, one at a time, and far from every other fault', () => {
-    fc.assert(
+  test('lost disks are few, one at a time, and far from every other fault', async () => {
+    await fc.assert(
       fc.property(anyDraw, ({ faultModel, preset, servers, seed }) => {
         const faults = drawFaults(new Random(`${seed}`), preset, fieldOf(faultModel, servers, preset), seed).faults;
         const losses = faults.filter(({ kind }) => kind === 'disk-loss');

@@ -1,5 +1,5 @@
 import { parseEDNString } from 'edn-data';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { readEdn } from '../../src/history/edn/read-edn.ts';
 import { streamText } from '../helpers/text-stream.ts';
@@ -29,7 +29,7 @@ const { form } = fc.letrec<{ form: string; atom: string; collection: string }>((
 
 test('reads what edn-data reads, wherever chunks end', async () => {
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.array(form, { maxLength: 5 }),
       blank,
       fc.integer({ min: 1, max: 60 }),

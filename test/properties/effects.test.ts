@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Verdict } from '../../src/checkers/core/verdict.ts';
 import { exactlyOnce } from '../../src/checkers/exactly-once/exactly-once.ts';
@@ -68,10 +68,10 @@ function operationsOf<Shape extends Sent | Received>(history: History, f: string
 
 test.each(['last', 'drained', ...fullOnly(['every', 'end', 'immediately'])] as const)(
   'exactlyOnce finds the same kinds of anomaly as their definitions: %s',
-  (mode) => {
+  async (mode) => {
     const occurrences = new Map<string, number>();
     const order = fc.constantFrom(undefined, 'real-time', 'per-sender');
-    fc.assert(
+    await fc.assert(
       fc.property(
         histories,
         fc.record({ mode: fc.constant(mode), order, atLeastOnce: rarely(false, true) }),

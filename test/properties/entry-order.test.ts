@@ -1,6 +1,6 @@
 // Specs whose state is a Map, a Set or an object. The check ignores the order of the entries where it can prove that
 // `step` does. The oracle runs `step` itself in every order of the calls, and compares no states.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { checkLinearizability, createMonitor, historyFrom, type Spec } from '../../src/api/index.ts';
 import { accessOf } from '../../src/checkers/linearizability/spec-hints/by-key.ts';
@@ -111,11 +111,11 @@ const withAccess = (sources: Record<string, Source>, access: string | undefined)
 
 test.each([...withAccess(BY_KEY, 'by-key'), ...withAccess(UNORDERED, 'unordered'), ...withAccess(ORDERED, undefined)])(
   'the check agrees with brute force on a spec with %s',
-  (_, source, access) => {
+  async (_, source, access) => {
     const { spec, read } = compile(source);
     expect(accessOf(spec, spec.initial)).toBe(access);
     const seen = new Set<string>();
-    fc.assert(
+    await fc.assert(
       fc.property(drawnCalls, (drawn) => {
         let state = spec.initial;
         const calls = drawn

@@ -1,12 +1,12 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { EventQueue } from '../../src/simulation/event-queue.ts';
 
 /** A number pushes an entry at that time; null takes the earliest out. Few times, so that there are many ties. */
 const anySteps = fc.array(fc.option(fc.nat({ max: 20 }), { freq: 2 }), { maxLength: 400 });
 
-test('matches a list sorted by (time, insertion)', () => {
-  fc.assert(
+test('matches a list sorted by (time, insertion)', async () => {
+  await fc.assert(
     fc.property(anySteps, (steps) => {
       const queue = new EventQueue<number>();
       const sorted: { time: number; id: number }[] = [];
@@ -25,12 +25,12 @@ test('matches a list sorted by (time, insertion)', () => {
   );
 });
 
-test('after removals from anywhere, the rest leaves in the order of (time, insertion)', () => {
+test('after removals from anywhere, the rest leaves in the order of (time, insertion)', async () => {
   const anyEntries = fc.array(fc.tuple(fc.nat({ max: 20 }), fc.option(fc.nat(), { freq: 2 })), {
     maxLength: 800,
     size: 'max',
   });
-  fc.assert(
+  await fc.assert(
     fc.property(anyEntries, (entries) => {
       const queue = new EventQueue<number>();
       const held: { time: number; id: number; slot: number }[] = [];

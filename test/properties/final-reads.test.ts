@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { test } from 'vitest';
 import { checkConvergence } from '../../src/checkers/convergence/convergence.ts';
 import { entry } from '../../src/checkers/core/operations/accesses.ts';
@@ -26,18 +26,21 @@ function diverges(all: readonly TimedAccess[], isAfter: (read: TimedAccess, writ
   return final.some((a) => final.some((b) => a.key === b.key && a.value !== b.value));
 }
 
-test.each([0, 6])('reads %i ms after the last write and fault: agrees with a comparison of all pairs', (millis) => {
-  expectSameAnomaly(
-    'diverged-reads',
-    stories,
-    ([all, heal]) =>
-      checkConvergence(recordAccesses(all, [[heal, 'stop']]), { operations, settleMicros: millis * 1000 }),
-    ([all, heal]) => diverges(all, (read, write) => (write?.until ?? heal) + millis <= read.from),
-  );
-});
+test.each([0, 6])(
+  'reads %i ms after the last write and fault: agrees with a comparison of all pairs',
+  async (millis) => {
+    await expectSameAnomaly(
+      'diverged-reads',
+      stories,
+      ([all, heal]) =>
+        checkConvergence(recordAccesses(all, [[heal, 'stop']]), { operations, settleMicros: millis * 1000 }),
+      ([all, heal]) => diverges(all, (read, write) => (write?.until ?? heal) + millis <= read.from),
+    );
+  },
+);
 
-test('reads in the final phase: agrees with a comparison of all pairs', () => {
-  expectSameAnomaly(
+test('reads in the final phase: agrees with a comparison of all pairs', async () => {
+  await expectSameAnomaly(
     'diverged-reads',
     stories,
     ([all, final]) => checkConvergence(recordAccesses(all, [[final, 'final']]), { operations }),
@@ -45,13 +48,13 @@ test('reads in the final phase: agrees with a comparison of all pairs', () => {
   );
 });
 
-test.each([false, true])('replicas, allowMissing %s: agrees with a comparison of all pairs', (allowMissing) => {
+test.each([false, true])('replicas, allowMissing %s: agrees with a comparison of all pairs', async (allowMissing) => {
   const SERVERS = ['s1', 's2', 's3'];
   const copy = fc.record({
     value: fc.constantFrom(1, 1, 1, 2, undefined),
     owners: fc.oneof(fc.constant(SERVERS), fc.subarray(SERVERS)),
   });
-  expectSameAnomaly(
+  await expectSameAnomaly(
     'diverged-replicas',
     fc.tuple(copy, copy, copy),
     (copies) => {

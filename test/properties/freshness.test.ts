@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { timelyEvacuation } from '../../src/checkers/availability/timely-evacuation.ts';
 import type { History } from '../../src/history/history.ts';
@@ -63,13 +63,13 @@ function someDue(
   );
 }
 
-test('fresh-locations agrees with its definition', () => {
+test('fresh-locations agrees with its definition', async () => {
   const act = (it: Recording, { does, pick }: Step, version: number): Recording =>
     does === 'read'
       ? it.perform(1, 'nearby', { cell: 'x' }, { cell: 'x', drivers: pick === 0 ? [] : [['d', pick]] })
       : it.perform(0, 'locate', { driver: 'd', version, cell: does === 'write' ? 'x' : null });
   const isReport = ({ does }: Step): boolean => does === 'write' || does === 'remove';
-  expectSameAnomaly(
+  await expectSameAnomaly(
     'late-location',
     STORIES,
     (story) => FRESH_LOCATIONS.check(recordStory(story, act)),
@@ -101,7 +101,7 @@ test.each([
   },
 );
 
-test.each(['late-tweet', 'late-deletion'])('fresh-timelines agrees with the definition of %s', (kind) => {
+test.each(['late-tweet', 'late-deletion'])('fresh-timelines agrees with the definition of %s', async (kind) => {
   const act = (it: Recording, { does, pick }: Step, i: number): Recording => {
     if (does === 'write') return it.perform(0, 'tweet', { user: 'bo', tag: `t${i}`, id: `${i}` });
     if (does === 'remove') return it.perform(0, 'delete-tweet', { user: 'bo', tag: `t${pick}` });
@@ -109,7 +109,7 @@ test.each(['late-tweet', 'late-deletion'])('fresh-timelines agrees with the defi
   };
   const following = (): Recording =>
     twoRegions().planned({ timelineLength: 1 }).perform(1, 'follow', { user: 'al', author: 'bo' });
-  expectSameAnomaly(
+  await expectSameAnomaly(
     kind,
     STORIES,
     (story) => FRESH_TIMELINES.check(recordStory(story, act, following())),
@@ -122,10 +122,10 @@ test.each(['late-tweet', 'late-deletion'])('fresh-timelines agrees with the defi
   );
 });
 
-test('local-quorum agrees with its definition', () => {
+test('local-quorum agrees with its definition', async () => {
   const act = (it: Recording, { does, pick, node }: Step): Recording =>
     it.perform(0, does === 'read' ? 'get-user' : 'set-user', { user: 'al' }, { user: 'al', version: pick }, { node });
-  expectSameAnomaly(
+  await expectSameAnomaly(
     'stale-in-region',
     STORIES,
     (story) => LOCAL_QUORUM.check(recordStory(story, act)),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type Columns, ColumnsBuilder, columnsOf } from '../../src/history/columns.ts';
 import type { History } from '../../src/history/history.ts';
@@ -24,8 +24,8 @@ function readSlowly(text: string, independent: boolean): Columns {
   return builder.finish();
 }
 
-test('the columns of a history match its operations', () => {
-  fc.assert(
+test('the columns of a history match its operations', async () => {
+  await fc.assert(
     fc.property(anyHistory, (history) => {
       const columns = columnsOf(history);
       expect(rowsOf(columns)).toEqual(
@@ -48,7 +48,7 @@ function rowsOf(columns: Columns): unknown[][] {
 
 test('reading into columns is the same as reading a history and taking its columns', async () => {
   await fc.assert(
-    fc.asyncProperty(anyHistory, fc.integer({ min: 1, max: 500 }), async (history, chunkBytes) => {
+    fc.property(anyHistory, fc.integer({ min: 1, max: 500 }), async (history, chunkBytes) => {
       const text = history.operations.map((operation) => `${formatOperation(operation)}\n`).join('');
       expect(await readColumns(streamText(text, chunkBytes))).toEqual(columnsOf(history));
     }),
@@ -145,7 +145,7 @@ function textOf(lines: readonly Line[]): string {
 test('the byte scanner and JSON.parse give the same columns, or the same error', async () => {
   let whole = 0;
   await fc.assert(
-    fc.asyncProperty(anyLines, fc.integer({ min: 1, max: 300 }), async ({ lines, independent }, chunkBytes) => {
+    fc.property(anyLines, fc.integer({ min: 1, max: 300 }), async ({ lines, independent }, chunkBytes) => {
       const text = textOf(lines);
       const fast = readColumns(streamText(text, chunkBytes), { independent, format: 'jsonl' });
       const slow = errorOf(() => readSlowly(text, independent));
@@ -160,7 +160,7 @@ test('the byte scanner and JSON.parse give the same columns, or the same error',
 
 test('the byte scanner and JSON.parse give the same operations, or the same error', async () => {
   await fc.assert(
-    fc.asyncProperty(anyLines, async ({ lines, independent }) => {
+    fc.property(anyLines, async ({ lines, independent }) => {
       const read = (options = {}) =>
         readHistory(streamText(textOf(lines)), { ...options, independent, format: 'jsonl' }).catch(String);
       expect(await read()).toEqual(await read(PARSER));
@@ -175,7 +175,7 @@ function isWhole(history: History): boolean {
 
 test('a history of which any line is cut short is rejected, never read as a shorter one', async () => {
   await fc.assert(
-    fc.asyncProperty(anyHistory.filter(isWhole), fc.nat(), async (history, at) => {
+    fc.property(anyHistory.filter(isWhole), fc.nat(), async (history, at) => {
       const text = history.operations.map((operation) => `${formatOperation(operation)}\n`).join('');
       const lastLine = text.lastIndexOf('\n', text.length - 2) + 1;
       const cut = text.slice(0, lastLine + 1 + (at % (text.length - lastLine - 2)));
@@ -188,20 +188,15 @@ test('a history of which any line is cut short is rejected, never read as a shor
 
 test('the EDN scanner and parser give the same columns, even for multi-line maps', async () => {
   await fc.assert(
-    fc.asyncProperty(
-      anyHistory,
-      fc.integer({ min: 1, max: 500 }),
-      fc.boolean(),
-      async (history, chunkBytes, isBroken) => {
-        const lines = [...formatEdnHistory(history)].map((line, at) =>
-          isBroken && at % 3 === 1 ? line.replaceAll(/, (?=:)/g, ',\n ') : line,
-        );
-        const text = lines.map((line) => `${line}\n`).join('');
-        const parsed = await readHistory(streamText(text, chunkBytes), PARSER);
-        expect(await readHistory(streamText(text, chunkBytes))).toEqual(parsed);
-        expect(await readColumns(streamText(text, chunkBytes))).toEqual(columnsOf(parsed));
-      },
-    ),
+    fc.property(anyHistory, fc.integer({ min: 1, max: 500 }), fc.boolean(), async (history, chunkBytes, isBroken) => {
+      const lines = [...formatEdnHistory(history)].map((line, at) =>
+        isBroken && at % 3 === 1 ? line.replaceAll(/, (?=:)/g, ',\n ') : line,
+      );
+      const text = lines.map((line) => `${line}\n`).join('');
+      const parsed = await readHistory(streamText(text, chunkBytes), PARSER);
+      expect(await readHistory(streamText(text, chunkBytes))).toEqual(parsed);
+      expect(await readColumns(streamText(text, chunkBytes))).toEqual(columnsOf(parsed));
+    }),
   );
 });
 

@@ -1,7 +1,7 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { formatEdnHistory } from '../../src/history/edn/format-edn.ts';
 import type { History } from '../../src/history/history.ts';
@@ -31,7 +31,7 @@ test.each([
 ])('a history that is written as %s and read again is the same', async (name, write) => {
   const path = join(folder, name);
   await fc.assert(
-    fc.asyncProperty(anyHistory, async (history) => {
+    fc.property(anyHistory, async (history) => {
       await write(path, history);
       expectSame(await readHistory(path), history);
     }),
@@ -43,7 +43,7 @@ const chunkBytes = fc.integer({ min: 1, max: 200 });
 
 test('chunk boundaries do not matter: JSON lines', async () => {
   await fc.assert(
-    fc.asyncProperty(anyHistory, chunkBytes, fc.boolean(), async (history, size, ended) => {
+    fc.property(anyHistory, chunkBytes, fc.boolean(), async (history, size, ended) => {
       const text = history.operations.map(formatOperation).join('\n') + (ended ? '\n' : '');
       expectSame(await readHistory(streamText(text, size)), history);
     }),
@@ -52,7 +52,7 @@ test('chunk boundaries do not matter: JSON lines', async () => {
 
 test('chunk boundaries do not matter: a JSON array', async () => {
   await fc.assert(
-    fc.asyncProperty(anyHistory, chunkBytes, async (history, size) => {
+    fc.property(anyHistory, chunkBytes, async (history, size) => {
       const text = `[${history.operations.map(formatOperation).join(' ,\n')}]`;
       expectSame(await readHistory(streamText(text, size)), history);
     }),
@@ -61,7 +61,7 @@ test('chunk boundaries do not matter: a JSON array', async () => {
 
 test('chunk boundaries do not matter: EDN, as a stream or inside brackets', async () => {
   await fc.assert(
-    fc.asyncProperty(anyHistory, chunkBytes, fc.constantFrom('', '[]', '()'), async (history, size, brackets) => {
+    fc.property(anyHistory, chunkBytes, fc.constantFrom('', '[]', '()'), async (history, size, brackets) => {
       fc.pre(brackets !== '' || history.operations.length > 0);
       const body = [...formatEdnHistory(history)].join('\n; "comment" {\n');
       expectSame(await readHistory(streamText(`${brackets.slice(0, 1)}${body}${brackets.slice(1)}`, size)), history);

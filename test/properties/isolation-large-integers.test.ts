@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { Verdict } from '../../src/checkers/core/verdict.ts';
 import { checkIsolation } from '../../src/checkers/isolation/check-isolation.ts';
@@ -24,8 +24,8 @@ function textOf(verdict: Verdict): string {
 
 it.each<TransactionKind>(['list-append', 'rw-register'])(
   '%s histories with integers beyond 2^53 have the verdicts, anomalies and messages of those with small ones',
-  (workload) => {
-    fc.assert(
+  async (workload) => {
+    await fc.assert(
       fc.property(fc.nat(), fc.constantFrom(...isolationLevels), (seed, level) => {
         const history = new History(randomStoreHistory(workload, seed));
         const operations = history.operations.map((operation) => ({ ...operation, value: enlarge(operation.value) }));

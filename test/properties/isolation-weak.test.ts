@@ -1,6 +1,6 @@
 // The oracle tries every order, so its histories are too small for batched reads and sorted write sets. The reference here
 // is polynomial: it applies the axioms of Biswas and Enea (OOPSLA 2019) to every read and every visible writer.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { checkIsolation } from '../../src/checkers/isolation/check-isolation.ts';
 import { historyFrom } from '../../src/history/read.ts';
@@ -63,7 +63,7 @@ function executions(count: number, keyCount: number): fc.Arbitrary<Transaction[]
 it.each([
   { count: 262, keyCount: 2 },
   { count: 12, keyCount: 30 },
-])('weak levels agree with their axioms on $count transactions and $keyCount keys', ({ count, keyCount }) => {
+])('weak levels agree with their axioms on $count transactions and $keyCount keys', async ({ count, keyCount }) => {
   const outcomes = new Set<string>();
   const agrees = fc.property(executions(count, keyCount), (transactions) => {
     const records = transactions.slice(1).flatMap(({ session, reads, writes }, i) => {
@@ -81,6 +81,6 @@ it.each([
       outcomes.add(`${level} ${expected}`);
     }
   });
-  fc.assert(agrees, { numRuns: scaled(500) });
+  await fc.assert(agrees, { numRuns: scaled(500) });
   expect(outcomes.size).toBe(2 * LEVELS.length);
 });

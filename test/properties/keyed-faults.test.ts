@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Fault } from '../../src/nemesis/faults/catalogue.ts';
 import { Nemesis } from '../../src/nemesis/nemesis.ts';
@@ -68,8 +68,8 @@ function reachedBy(removed: TargetedFault, faults: readonly TargetedFault[]): Re
   return reached;
 }
 
-test('without one of its faults, a run treats every message that the fault did not reach as before', () => {
-  fc.assert(
+test('without one of its faults, a run treats every message that the fault did not reach as before', async () => {
+  await fc.assert(
     fc.property(fc.array(anyFault, { minLength: 1, maxLength: 6 }), fc.nat(), fc.nat(), (drawn, pick, seed) => {
       const faults = drawn.map((fault, i) => ({ ...fault, id: i + 1 }) as TargetedFault);
       const removed = faults[pick % faults.length] as TargetedFault;

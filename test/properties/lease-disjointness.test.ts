@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { checkLeaseDisjointness } from '../../src/checkers/leases/lease-disjointness.ts';
 import { type ClaimedLease, twoLeadAtOnce } from '../helpers/slow/lease-overlap.ts';
@@ -39,9 +39,9 @@ function releasesAreLast(drawn: readonly ClaimedLease[]): boolean {
   );
 }
 
-test('the lease sweep agrees with checking every microsecond', () => {
+test('the lease sweep agrees with checking every microsecond', async () => {
   const verdicts = { violated: 0, other: 0 };
-  fc.assert(
+  await fc.assert(
     fc.property(claims, (drawn) => {
       const recording = new Recording();
       for (const { holder, from, until, released } of drawn)

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { pointsOf } from '../../src/report/html/linearization/linearization.ts';
 
@@ -19,8 +19,8 @@ const ordered = fc
       })),
   );
 
-test('each operation gets a time between its beginning and its end, and the times follow the order', () => {
-  fc.assert(
+test('each operation gets a time between its beginning and its end, and the times follow the order', async () => {
+  await fc.assert(
     fc.property(ordered, (order) => {
       const points = pointsOf(order, END);
       expect(points.map(({ index }) => index)).toEqual(order.map(({ index }) => index));

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { test } from 'vitest';
 import type { Verdict } from '../../src/checkers/core/verdict.ts';
 import { checkExactlyOnceProcessing } from '../../src/models/kafka/checks/exactly-once-processing.ts';
@@ -52,14 +52,14 @@ const transactions = fc
     return recording.history();
   });
 
-test('torn transactions: agrees with the definition', () => {
-  expectAgreement(transactions, checkAtomicTransactions, tearsTransaction, RUNS);
+test('torn transactions: agrees with the definition', async () => {
+  await expectAgreement(transactions, checkAtomicTransactions, tearsTransaction, RUNS);
 });
 
 /** For each transaction, the others whose record it polls. */
 const polls = fc.array(fc.subarray([0, 1, 2, 3], { maxLength: 2 }), { minLength: 4, maxLength: 4 });
 
-test('G1c: agrees with the definition', () => {
+test('G1c: agrees with the definition', async () => {
   const reaches = (all: number[][], from: number, to: number, steps: number): boolean =>
     steps > 0 && all[from]!.some((next) => next !== from && (next === to || reaches(all, next, to, steps - 1)));
   const check = (all: number[][]): Verdict => {
@@ -73,7 +73,7 @@ test('G1c: agrees with the definition', () => {
     );
     return checkAtomicTransactions(recording.history());
   };
-  expectSameAnomaly('G1c', polls, check, (all) => all.some((_, i) => reaches(all, i, i, all.length)));
+  await expectSameAnomaly('G1c', polls, check, (all) => all.some((_, i) => reaches(all, i, i, all.length)));
 });
 
 /** Orders that are made into bills, some twice, some not at all. */
@@ -98,6 +98,6 @@ const processing = fc
     return recording.perform(0, 'poll', [['poll']], [['poll', { bills }]]).history();
   });
 
-test('processing that is not exactly once: agrees with the definition', () => {
-  expectAgreement(processing, checkExactlyOnceProcessing, missesExactlyOnce, RUNS);
+test('processing that is not exactly once: agrees with the definition', async () => {
+  await expectAgreement(processing, checkExactlyOnceProcessing, missesExactlyOnce, RUNS);
 });

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { test } from 'vitest';
 import type { History } from '../../src/history/history.ts';
 import { expectAgreement } from '../helpers/expect-agreement.ts';
@@ -111,6 +111,6 @@ test.each([
   ['made-up and aborted records', checkNoPhantomRecord, makesUpRecord],
   ['offsets used twice', checkOffsetAgreement, reusesOffset],
   ['order of sends and polls', checkRecordOrder, breaksOrder],
-] as const)('%s: agrees with the definition', (_, check, isWrong) => {
-  expectAgreement(HISTORIES, check, isWrong, 1_200);
+] as const)('%s: agrees with the definition', async (_, check, isWrong) => {
+  await expectAgreement(HISTORIES, check, isWrong, 1_200);
 });

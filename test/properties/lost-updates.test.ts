@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { test } from 'vitest';
 import { checkNoLostAddition } from '../../src/models/dynamo/checks/no-lost-addition.ts';
 import { checkExactlyOnceViews } from '../../src/models/netflix/checks/exactly-once-views.ts';
@@ -55,7 +55,7 @@ function record<Drawn>(drawn: readonly Turn<Drawn>[], ask: (drawn: Drawn, unique
   return recording.history();
 }
 
-test('lost items: agrees with the definition', () => {
+test('lost items: agrees with the definition', async () => {
   const drawn = fc.record({
     kind: fc.constantFrom('add', 'add', 'remove', 'cart', 'cart'),
     nth: fc.nat({ max: 23 }),
@@ -66,10 +66,10 @@ test('lost items: agrees with the definition', () => {
     if (kind === 'remove') return ['remove', { cart: 'c', item: `i${nth}` }];
     return ['cart', { cart: 'c', items: null }, { cart: 'c', items: seen.map((item) => `i${item}`) }];
   };
-  expectAgreement(histories(drawn, ask), checkNoLostAddition, losesItem, RUNS);
+  await expectAgreement(histories(drawn, ask), checkNoLostAddition, losesItem, RUNS);
 });
 
-test('lost puts: agrees with the definition', () => {
+test('lost puts: agrees with the definition', async () => {
   const drawn = fc.record({
     isPut: fc.boolean(),
     key: fc.constantFrom('x', 'y'),
@@ -77,10 +77,10 @@ test('lost puts: agrees with the definition', () => {
   });
   const ask = ({ isPut, key, seen }: { isPut: boolean; key: string; seen: number[] }, unique: number): Asked =>
     isPut ? ['put', [key, unique]] : ['get', [key, null], [key, seen]];
-  expectAgreement(histories(drawn, ask), checkNoLostAddition, losesPut, RUNS);
+  await expectAgreement(histories(drawn, ask), checkNoLostAddition, losesPut, RUNS);
 });
 
-test('lost and half-committed appends: agrees with the definition', () => {
+test('lost and half-committed appends: agrees with the definition', async () => {
   const micro = fc.record({
     isAppend: fc.boolean(),
     key: fc.constantFrom('x', 'y'),
@@ -91,7 +91,7 @@ test('lost and half-committed appends: agrees with the definition', () => {
     micros.map(({ isAppend, key }, i) => (isAppend ? ['append', key, 3 * unique + i] : ['r', key, null])),
     micros.map(({ isAppend, key, seen }, i) => (isAppend ? ['append', key, 3 * unique + i] : ['r', key, seen])),
   ];
-  expectAgreement(
+  await expectAgreement(
     histories(fc.array(micro, { minLength: 1, maxLength: 3 }), ask),
     checkNoLostCommit,
     (history) => losesAppend(history) || losesHalf(history),
@@ -108,7 +108,7 @@ const viewing = fc.record({
   isReadAtOnce: fc.boolean(),
 });
 
-test('lost, repeated and phantom views: agrees with the definition', () => {
+test('lost, repeated and phantom views: agrees with the definition', async () => {
   const recorded = fc.array(viewing, { minLength: 2, maxLength: 8 }).map((viewings) => {
     const recording = new Recording();
     const listed: Record<string, string[]> = { ada: [], ben: [] };
@@ -127,5 +127,5 @@ test('lost, repeated and phantom views: agrees with the definition', () => {
     read('ben');
     return recording.history();
   });
-  expectAgreement(recorded, checkExactlyOnceViews, miscountsViews, RUNS);
+  await expectAgreement(recorded, checkExactlyOnceViews, miscountsViews, RUNS);
 });

@@ -175,8 +175,8 @@ const MUTATIONS: readonly Mutation[] = [
 ];
 
 describe('a charge history with one change', () => {
-  test.each(MUTATIONS)('$name', (mutation) => {
+  test.each(MUTATIONS)('$name', async (mutation) => {
     expect.hasAssertions();
-    expectDetection(HISTORY, mutation);
+    await expectDetection(HISTORY, mutation);
   });
 });

@@ -121,8 +121,8 @@ const MUTATIONS: readonly Mutation[] = [
 ];
 
 describe('a history of messages with one change', () => {
-  test.each(MUTATIONS)('$name', (mutation) => {
+  test.each(MUTATIONS)('$name', async (mutation) => {
     expect.hasAssertions();
-    expectDetection(HISTORY, mutation);
+    await expectDetection(HISTORY, mutation);
   });
 });

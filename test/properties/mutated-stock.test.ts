@@ -131,8 +131,8 @@ const MUTATIONS: readonly Mutation[] = [
 ];
 
 describe('a history of reservations with one change', () => {
-  test.each(MUTATIONS)('$name', (mutation) => {
+  test.each(MUTATIONS)('$name', async (mutation) => {
     expect.hasAssertions();
-    expectDetection(HISTORY, mutation);
+    await expectDetection(HISTORY, mutation);
   });
 });

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { drawFault, type FaultField } from '../../src/nemesis/draw-fault.ts';
 import type { Fault, FaultKind } from '../../src/nemesis/faults/catalogue.ts';
@@ -47,9 +47,9 @@ function afterwards(faults: readonly Fault[], healMicros: number, core?: readonl
   return field;
 }
 
-test('faults that overlap leave nothing behind, in whatever order they end', () => {
+test('faults that overlap leave nothing behind, in whatever order they end', async () => {
   const untouched = stateOf(afterwards([], END_MICROS));
-  fc.assert(
+  await fc.assert(
     fc.property(anyFaults, fc.nat({ max: END_MICROS }), (faults, healMicros) => {
       const healed = afterwards(faults, healMicros);
       expect(stateOf(healed)).toEqual(untouched);
@@ -67,11 +67,11 @@ test('faults that overlap leave nothing behind, in whatever order they end', () 
   );
 });
 
-test('where only a core heals, overlapping faults leave nothing behind on it', () => {
+test('where only a core heals, overlapping faults leave nothing behind on it', async () => {
   const core = ['s1', 's2'];
   const whole = [...core, 'c1', 'c2'];
   const untouched = stateOf(afterwards([], END_MICROS), whole);
-  fc.assert(
+  await fc.assert(
     fc.property(anyFaults, fc.nat({ max: END_MICROS }), (faults, healMicros) => {
       const healed = afterwards(faults, healMicros, core);
       expect(stateOf(healed, whole)).toEqual(untouched);

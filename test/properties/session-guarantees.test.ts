@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { test } from 'vitest';
 import {
   checkSessionGuarantees,
@@ -104,18 +104,21 @@ function isBroken(guarantee: SessionGuarantee, history: History): boolean {
     );
 }
 
-test.each(SESSION_GUARANTEES)('%s: one pass agrees with comparing all pairs and triples of operations', (guarantee) => {
-  expectAgreement(
-    histories,
-    (history) => checkSessionGuarantees(history)[guarantee],
-    (history) => isBroken(guarantee, history),
-    2_000,
-  );
-});
+test.each(SESSION_GUARANTEES)(
+  '%s: one pass agrees with comparing all pairs and triples of operations',
+  async (guarantee) => {
+    await expectAgreement(
+      histories,
+      (history) => checkSessionGuarantees(history)[guarantee],
+      (history) => isBroken(guarantee, history),
+      2_000,
+    );
+  },
+);
 
 test.each<{ versions: number } | { micros: number }>([{ versions: 0 }, { versions: 1 }, { micros: 5_000 }])(
   'staleness within %j: one pass agrees with comparing all pairs of operations',
-  (bound) => {
+  async (bound) => {
     // Lines are a millisecond apart.
     const [versions, lines] = 'versions' in bound ? [bound.versions, 0] : [0, bound.micros / 1000];
     const isWrong = (history: History): boolean => {
@@ -136,6 +139,6 @@ test.each<{ versions: number } | { micros: number }>([{ versions: 0 }, { version
             )),
       );
     };
-    expectAgreement(histories, (history) => checkStaleness(history, { bound }), isWrong, 2_000);
+    await expectAgreement(histories, (history) => checkStaleness(history, { bound }), isWrong, 2_000);
   },
 );

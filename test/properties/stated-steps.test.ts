@@ -1,5 +1,5 @@
 // Checks of what servers state about their own steps, each against its definition written out.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { test } from 'vitest';
 import { checkTwoPhaseCommit } from '../../src/models/spanner/checks/two-phase-commit.ts';
 import { checkConfiguredReplication } from '../../src/models/dynamo/checks/configured-replication.ts';
@@ -31,8 +31,8 @@ function withoutRepetitions<T extends { group: string; id: string; step: string 
   );
 }
 
-test('broken-lock: two undecided transactions share a key that one writes, and the earlier one is prepared', () => {
-  expectSameAnomaly('broken-lock', commitSteps, checkSteps, (reported) =>
+test('broken-lock: two undecided transactions share a key that one writes, and the earlier one is prepared', async () => {
+  await expectSameAnomaly('broken-lock', commitSteps, checkSteps, (reported) =>
     withoutRepetitions(reported).some((later, at, steps) => {
       const before = steps.slice(0, at);
       return before.some((holder) => {
@@ -46,11 +46,11 @@ test('broken-lock: two undecided transactions share a key that one writes, and t
   );
 });
 
-test('commit-below-prepare: the first decision is a commit below an earlier prepare', () => {
+test('commit-below-prepare: the first decision is a commit below an earlier prepare', async () => {
   const ofOne = commitSteps.map((steps) =>
     steps.map((step) => ({ ...step, id: 't1', timestamp: step.timestamp ?? (step.step === 'prepare' ? 2 : null) })),
   );
-  expectSameAnomaly('commit-below-prepare', ofOne, checkSteps, (reported) => {
+  await expectSameAnomaly('commit-below-prepare', ofOne, checkSteps, (reported) => {
     const steps = withoutRepetitions(reported);
     const at = steps.findIndex(({ step }) => step === 'decide');
     const isBelow = steps[at]?.timestamp === 1;
@@ -58,8 +58,8 @@ test('commit-below-prepare: the first decision is a commit below an earlier prep
   });
 });
 
-test('unfounded-outcome: an ending is not that of the first decision before it', () => {
-  expectSameAnomaly('unfounded-outcome', commitSteps, checkSteps, (reported) =>
+test('unfounded-outcome: an ending is not that of the first decision before it', async () => {
+  await expectSameAnomaly('unfounded-outcome', commitSteps, checkSteps, (reported) =>
     withoutRepetitions(reported).some((end, at, steps) => {
       const decision = steps.slice(0, at).find(({ step, id }) => step === 'decide' && id === end.id);
       return end.step === 'end' && (decision === undefined || decision.timestamp !== end.timestamp);
@@ -67,14 +67,14 @@ test('unfounded-outcome: an ending is not that of the first decision before it',
   );
 });
 
-test('dropped-copy: a version is deleted that one of its owners has not taken before', () => {
+test('dropped-copy: a version is deleted that one of its owners has not taken before', async () => {
   const handOff = fc.record({
     isDrop: fc.constantFrom(false, false, false, true),
     key: fc.constantFrom('x', 'y'),
     versions: fc.subarray(['a:1', 'a:12'], { minLength: 1 }),
     owners: fc.subarray(['s1', 's2'], { minLength: 1 }),
   });
-  expectSameAnomaly(
+  await expectSameAnomaly(
     'dropped-copy',
     fc.array(handOff, { minLength: 3, maxLength: 10 }),
     (steps) => {
@@ -97,7 +97,7 @@ test('dropped-copy: a version is deleted that one of its owners has not taken be
   );
 });
 
-test('dropped-session: a device hangs up a closed session, or a shard signs off an open one', () => {
+test('dropped-session: a device hangs up a closed session, or a shard signs off an open one', async () => {
   const sessions = ['a', 'b'];
   const ends: readonly string[] = ['closed', 'timed-out', 'crashed'];
   const events = fc.uniqueArray(
@@ -105,7 +105,7 @@ test('dropped-session: a device hangs up a closed session, or a shard signs off 
     // A session ends once.
     { maxLength: 6, selector: ({ session, event }) => `${session} ${ends.includes(event) ? 'end' : event}` },
   );
-  expectSameAnomaly(
+  await expectSameAnomaly(
     'dropped-session',
     events,
     (steps) => {

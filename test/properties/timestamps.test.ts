@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Verdict } from '../../src/checkers/core/verdict.ts';
 import { checkExternalConsistency, checkTimestamps } from '../../src/checkers/timestamps/check-timestamps.ts';
@@ -151,9 +151,9 @@ function watch(example: Example, lag: number, isHonest = false) {
 }
 
 describe.each([EXTERNAL, ...ISOLATION_LEVELS])('%s by timestamps', (level) => {
-  it('agrees with its definition, in histories whose verdict often depends on a timed-out write', () => {
+  it('agrees with its definition, in histories whose verdict often depends on a timed-out write', async () => {
     const counts = { all: 0, onlyIfCommitted: 0, violated: 0 };
-    fc.assert(
+    await fc.assert(
       fc.property(examples(level), (example) => {
         const expected = expectedVerdict(example);
         expect(check(toHistory(example), example.rules).verdict).toBe(expected);
@@ -167,8 +167,8 @@ describe.each([EXTERNAL, ...ISOLATION_LEVELS])('%s by timestamps', (level) => {
     expect(Math.min(counts.onlyIfCommitted, counts.violated)).toBeGreaterThan(counts.all / 10);
   });
 
-  it('accepts the long history of a correct store, with many timeouts', () => {
-    fc.assert(
+  it('accepts the long history of a correct store, with many timeouts', async () => {
+    await fc.assert(
       fc.property(fc.noBias(fc.nat()), (seed) => {
         const example = simulate(randomFrom(seed), level, 80, 25, false);
         expect(check(toHistory(example), example.rules).verdict).toBe('holds');
@@ -177,7 +177,7 @@ describe.each([EXTERNAL, ...ISOLATION_LEVELS])('%s by timestamps', (level) => {
     );
   });
 
-  it('gives the same verdict for every form of timestamp', () => {
+  it('gives the same verdict for every form of timestamp', async () => {
     const digits = (n: number): string => String(n).padStart(2, '0');
     const forms = fc.constantFrom<(n: number) => unknown>(
       (n) => 2n ** 60n + BigInt(n) * 2n ** 55n,
@@ -186,7 +186,7 @@ describe.each([EXTERNAL, ...ISOLATION_LEVELS])('%s by timestamps', (level) => {
       (n) => [n >> 2, 9 + (n % 4)],
       (n) => ({ t: 1_700_000_000 + (n >> 2), i: n % 4 }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(examples(level), forms, (example, form) => {
         expect(check(toHistory(example, form), example.rules).verdict).toBe(
           check(toHistory(example), example.rules).verdict,
@@ -198,8 +198,8 @@ describe.each([EXTERNAL, ...ISOLATION_LEVELS])('%s by timestamps', (level) => {
 });
 
 describe.each(ISOLATION_LEVELS)('the monitor of %s', (level) => {
-  it('agrees with the definition, whatever the watermark, unless values repeat', () => {
-    fc.assert(
+  it('agrees with the definition, whatever the watermark, unless values repeat', async () => {
+    await fc.assert(
       fc.property(examples(level), fc.constantFrom(0, 2, 100), (example, lag) => {
         const { verdict, watermarks } = watch(example, lag);
         const expected = expectedVerdict(example, ({ client, from }) => watermarks.get(`${client} ${from}`)!);
@@ -211,8 +211,8 @@ describe.each(ISOLATION_LEVELS)('the monitor of %s', (level) => {
     );
   });
 
-  it('forgets nothing that a long history needs', () => {
-    fc.assert(
+  it('forgets nothing that a long history needs', async () => {
+    await fc.assert(
       fc.property(fc.noBias(fc.nat()), (seed) => {
         const below = randomFrom(seed);
         const { rules, transactions } = simulate(below, level, 80, 25, false);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { replayTokenBucket } from '../../src/checkers/rate-limits/token-bucket.ts';
 import { Recording } from '../helpers/recording.ts';
@@ -12,9 +12,9 @@ const steps = fc.array(fc.tuple(fc.nat(2), fc.nat(100), fc.constantFrom('ok', 'o
   maxLength: 30,
 });
 
-test('a request is above the limit exactly if some period has more admitted requests than tokens', () => {
+test('a request is above the limit exactly if some period has more admitted requests than tokens', async () => {
   const answers = new Set<boolean>();
-  fc.assert(
+  await fc.assert(
     fc.property(steps, (drawn) => {
       const recording = new Recording();
       const open = new Set<number>();

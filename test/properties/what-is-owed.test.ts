@@ -1,5 +1,5 @@
 // Compares the rule for what is owed with a brute force over all sets of servers.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { majorityServes } from '../../src/checkers/availability/majority-serves.ts';
 import { minorityRefuses } from '../../src/checkers/availability/minority-refuses.ts';
@@ -80,9 +80,9 @@ function record({ groups, quorums, down, lossy, cuts, home, isPinned }: Situatio
   return recording.final();
 }
 
-test('an answer is owed exactly if the client has no broken link, and reaches enough usable servers that reach each other', () => {
+test('an answer is owed exactly if the client has no broken link, and reaches enough usable servers that reach each other', async () => {
   const outcomes = new Set<boolean>();
-  fc.assert(
+  await fc.assert(
     fc.property(situations, (situation) => {
       const { groups, quorums, down, lossy, cuts, home, isPinned } = situation;
       const all = [...groups.keys()];
@@ -112,10 +112,10 @@ test('an answer is owed exactly if the client has no broken link, and reaches en
   expect(outcomes.size).toBe(2);
 });
 
-test('a write must be refused exactly if the servers with a path to and from its client are not enough', () => {
+test('a write must be refused exactly if the servers with a path to and from its client are not enough', async () => {
   const outcomes = new Set<boolean>();
   const stated = situations.filter(({ quorums }) => quorums.need !== undefined);
-  fc.assert(
+  await fc.assert(
     fc.property(stated, (situation) => {
       const { groups, quorums, down, cuts, home } = situation;
       const running = [...groups.keys()].filter((server) => !down.includes(server));

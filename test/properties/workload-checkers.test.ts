@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { checkBank } from '../../src/checkers/bank/check-bank.ts';
 import { checkCausalReverse } from '../../src/checkers/causal-reverse/check-causal-reverse.ts';
@@ -18,9 +18,9 @@ function during({ from, length }: { from: number; length: number }): { from: num
 }
 
 describe('workload checkers', () => {
-  it('long forks agree with a comparison of all pairs of reads, and with prefix consistency', () => {
+  it('long forks agree with a comparison of all pairs of reads, and with prefix consistency', async () => {
     const read = fc.array(fc.boolean(), { minLength: 3, maxLength: 3 });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(read, { minLength: 2, maxLength: 5 }), (reads) => {
         const writes = KEYS.map((key, i): Step => ({ client: i, from: 0, to: 9, f: 'txn', value: [['w', key, 1]] }));
         const steps = reads.map((seen, i): Step => {
@@ -39,13 +39,13 @@ describe('workload checkers', () => {
     );
   });
 
-  it('causal reverses agree with a comparison of all pairs of rows', () => {
+  it('causal reverses agree with a comparison of all pairs of rows', async () => {
     const row = fc.record({
       span,
       outcome: fc.constantFrom('ok' as const, 'ok' as const, 'info' as const),
       shown: fc.boolean(),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(row, { minLength: 1, maxLength: 6 }), (rows) => {
         const steps = rows.map((one, i): Step => {
           const { from, to } = during(one.span);
@@ -65,9 +65,9 @@ describe('workload checkers', () => {
     );
   });
 
-  it('a balance is explained exactly when some choice of transfers produces it', () => {
+  it('a balance is explained exactly when some choice of transfers produces it', async () => {
     const transfer = fc.record({ span, amount: fc.integer({ min: 1, max: 4 }), isKnown: fc.boolean() });
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(transfer, { maxLength: 6 }),
         span,
@@ -109,14 +109,14 @@ describe('workload checkers', () => {
     );
   });
 
-  it('balances beyond 2^53 are checked like small ones', () => {
+  it('balances beyond 2^53 are checked like small ones', async () => {
     const reading = fc.record({
       from: fc.nat(12),
       a: fc.integer({ min: -2, max: 9 }),
       b: fc.integer({ min: 0, max: 9 }),
     });
     const transfer = fc.record({ span, amount: fc.integer({ min: 1, max: 4 }) });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(transfer, { minLength: 1, maxLength: 4 }), fc.array(reading), (transfers, readings) => {
         const verdictWith = (opening: Integer): Verdict => {
           const balances = (a: number, b: number): unknown => ({ a: add(opening, a), b: add(opening, b) });

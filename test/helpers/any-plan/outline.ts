@@ -1,5 +1,5 @@
 // The choices that a user can make about a run, as plain data that fast-check can shrink.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { System } from '../../../src/definition/systems/system.ts';
 import type { FaultKind } from '../../../src/nemesis/faults/catalogue.ts';
 

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { ClaimResult } from '../../../src/checkers/core/claims/claim-result.ts';
 import type { System } from '../../../src/definition/systems/system.ts';
 import { simulatePlan } from '../../../src/search/plans/run-plan.ts';
@@ -10,7 +10,7 @@ import { type Outline, outlineOf } from './outline.ts';
 export function holdsUnderAnyPlan(
   system: System,
   onPass?: (result: ClaimResult, outline: Outline) => void,
-): fc.IProperty<[Outline]> {
+): fc.Property<[Outline]> {
   return fc.property(fc.noBias(outlineOf(system)), (outline) => {
     const checked = simulatePlan(system, buildPlan(system, outline));
     keepsClaim(checked);

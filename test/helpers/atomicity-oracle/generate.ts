@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { decide, hasShallowBug } from './interpreter.ts';
 import { hasWrite, QUEUES, type Routine, type Service, type Step, type Table, TABLES } from './service.ts';
 
@@ -9,7 +9,7 @@ const BACKGROUNDS = ['none', ...QUEUES, 'watcher'] as const;
  * verdicts. Bugs between plain requests are so common that they would hide all others, so a service with background work has
  * no shallow bug without it.
  */
-export function generateService(seed: number): Service {
+export async function generateService(seed: number): Promise<Service> {
   const background = BACKGROUNDS.at(seed % BACKGROUNDS.length)!;
   const isBuggy = (seed + Math.floor(seed / BACKGROUNDS.length)) % 2 === 0;
   const services = fc
@@ -17,7 +17,7 @@ export function generateService(seed: number): Service {
     .chain((tables) => serviceOn(tables, background))
     .filter(({ operations, writes }) => background === 'none' || !hasShallowBug({ operations, writes }))
     .filter((service) => (isBuggy ? hasShallowBug(service) : decide(service) === 'holds'));
-  return fc.sample(services, { seed, numRuns: 1, unbiased: true })[0]!;
+  return (await fc.sample<Service>(services, { seed, numRuns: 1, plugins: [fc.unbiased()] }))[0]!;
 }
 
 function serviceOn(tables: readonly Table[], background: (typeof BACKGROUNDS)[number]): fc.Arbitrary<Service> {

@@ -1,29 +1,30 @@
 // Each system has a file of its own, so that the systems run in parallel.
 import { readFileSync } from 'node:fs';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { outlineOf } from '../../helpers/any-plan/outline.ts';
 import { holdsUnderAnyPlan } from '../../helpers/any-plan/property.ts';
 import { systemNamed, SYSTEMS } from '../../helpers/bundled.ts';
+import { runDetailsOf } from '../../helpers/run-details.ts';
 
 test.each(SYSTEMS)('$name has a file in this folder', ({ name }) => {
   expect(readFileSync(new URL(`${name}.test.ts`, import.meta.url), 'utf8')).toContain(`testAnyPlan('${name}')`);
 });
 
-test('the property finds a bug, and shrinks its plan', () => {
+test('the property finds a bug, and shrinks its plan', async () => {
   const correct = systemNamed('evcache');
   // The bug is an error in any plan that has at least 40 operations.
   const drawOperations: typeof correct.drawOperations = (random, topology, settings, count) => {
     if (count >= 40) throw new Error('too many');
     return correct.drawOperations(random, topology, settings, count);
   };
-  const { counterexample } = fc.check(holdsUnderAnyPlan({ ...correct, drawOperations }));
+  const { counterexample } = await runDetailsOf(holdsUnderAnyPlan({ ...correct, drawOperations }));
   expect(counterexample?.[0]).toMatchObject({ changes: [], periods: [{ idleMicros: 0, faults: [] }] });
   expect(counterexample?.[0].operations).toBeLessThanOrEqual(100);
 });
 
-test('the plans range from one operation to thousands, and from a millisecond to minutes', () => {
-  const outlines = fc.sample(fc.noBias(outlineOf(systemNamed('spanner'))), 1_000);
+test('the plans range from one operation to thousands, and from a millisecond to minutes', async () => {
+  const outlines = await fc.sample(fc.noBias(outlineOf(systemNamed('spanner'))), { numRuns: 1_000 });
   const operations = outlines.map((outline) => outline.operations);
   const periods = outlines.flatMap((outline) => outline.periods);
   const durations = periods.flatMap(({ faults }) => faults.map(({ durationMicros }) => durationMicros));

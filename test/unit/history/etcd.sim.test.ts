@@ -1,5 +1,5 @@
 import { Readable } from 'node:stream';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { checkIsolation } from '../../../src/checkers/isolation/check-isolation.ts';
 import { readHistory } from '../../../src/history/read.ts';
@@ -69,14 +69,14 @@ function requestsOf(isAnswered: fc.Arbitrary<boolean>): fc.Arbitrary<Request[]> 
 }
 
 test('a correct etcd is never reported, whichever responses are lost', async () => {
-  const property = fc.asyncProperty(requestsOf(fc.constantFrom(true, true, true, false)), async (requests) => {
+  const property = fc.property(requestsOf(fc.constantFrom(true, true, true, false)), async (requests) => {
     expect(['holds', 'vacuous']).toContain(await verdictOn(recordsOf(requests, false)));
   });
   await fc.assert(property, { numRuns: scaled(500) });
 });
 
 test('a transaction that takes the wrong branch is found, whatever it compares', async () => {
-  const property = fc.asyncProperty(requestsOf(fc.constant(true)), async (requests) => {
+  const property = fc.property(requestsOf(fc.constant(true)), async (requests) => {
     expect(await verdictOn(recordsOf(requests, true))).toBe('violated');
   });
   await fc.assert(property, { numRuns: scaled(500) });

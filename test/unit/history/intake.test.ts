@@ -1,5 +1,5 @@
 import { Ajv } from 'ajv';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { EntrySequence, Intake, Renumbering, validateOperation } from '../../../src/history/intake.ts';
@@ -216,7 +216,7 @@ const anyField = fc.constantFrom(
   true,
 );
 
-test('validation agrees with the schema', () => {
+test('validation agrees with the schema', async () => {
   const schema = new URL('../../../histories/schema/operation.schema.json', import.meta.url);
   const ajv = new Ajv({ discriminator: true, strictRequired: false, allowUnionTypes: true, keywords: ['tsType'] });
   const isValid = ajv.compile(JSON.parse(readFileSync(schema, 'utf8')) as object);
@@ -225,7 +225,7 @@ test('validation agrees with the schema', () => {
       Object.keys(valid).map((name) => [name, fc.oneof(fc.constant(valid[name as keyof typeof valid]), anyField)]),
     ),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(record, (fields) => {
       const given = Object.fromEntries(Object.entries(fields).filter(([, field]) => field !== undefined));
       expect(errorOf(() => validateOperation(given)) === undefined).toBe(isValid(given));

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { Clock } from '../../../src/simulation/clock.ts';
 
@@ -32,8 +32,8 @@ describe('Clock', () => {
     expect(() => new Clock(0).changeDrift(0, -1_000_000)).toThrow(RangeError);
   });
 
-  test('never runs backwards by itself', () => {
-    fc.assert(
+  test('never runs backwards by itself', async () => {
+    await fc.assert(
       fc.property(anyDrift, anyMicros, fc.nat({ max: 1_000 }), (drift, at, later) => {
         const clock = new Clock(0);
         clock.changeDrift(7, drift);
@@ -42,8 +42,8 @@ describe('Clock', () => {
     );
   });
 
-  test('no timer fires early by its own clock, or more than two microseconds late', () => {
-    fc.assert(
+  test('no timer fires early by its own clock, or more than two microseconds late', async () => {
+    await fc.assert(
       fc.property(anyDrift, anyMicros, anyMicros, (drift, at, micros) => {
         const clock = new Clock(0);
         clock.changeDrift(0, drift);
@@ -55,8 +55,8 @@ describe('Clock', () => {
     );
   });
 
-  test('true duration is monotonic in clock duration', () => {
-    fc.assert(
+  test('true duration is monotonic in clock duration', async () => {
+    await fc.assert(
       fc.property(anyDrift, anyMicros, anyMicros, (drift, one, other) => {
         const clock = new Clock(0);
         clock.changeDrift(0, drift);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { test } from 'vitest';
 import { checkDeterministicReplay } from '../../../../src/models/cadence/checks/deterministic-replay.ts';
 import type { History } from '../../../../src/history/history.ts';
@@ -65,6 +65,6 @@ const histories: fc.Arbitrary<History> = fc
       .history();
   });
 
-test('code is replayed otherwise where some decision differs from that of code that starts again', () => {
-  expectAgreement(histories, checkDeterministicReplay, isReplayedOtherwise, 2_000);
+test('code is replayed otherwise where some decision differs from that of code that starts again', async () => {
+  await expectAgreement(histories, checkDeterministicReplay, isReplayedOtherwise, 2_000);
 });

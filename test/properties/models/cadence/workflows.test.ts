@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { test } from 'vitest';
 import { checkPayments } from '../../../../src/models/cadence/checks/exactly-once-payment.ts';
 import { punctualTimers } from '../../../../src/models/cadence/checks/punctual-timers.ts';
@@ -105,16 +105,16 @@ const histories: fc.Arbitrary<History> = fc
     return recording.perform(0, 'read-history', TRIP, { ...TRIP, events }).history();
   });
 
-test('one history: in one pass as by comparing every two readings', () => {
-  expectAgreement(histories, checkSingleHistory, isTangled, 2_000);
+test('one history: in one pass as by comparing every two readings', async () => {
+  await expectAgreement(histories, checkSingleHistory, isTangled, 2_000);
 });
 
-test('signals: run by run as by looking for each', () => {
-  expectAgreement(histories, checkSignalDelivery, hearsOnlyMinority, 2_000);
+test('signals: run by run as by looking for each', async () => {
+  await expectAgreement(histories, checkSignalDelivery, hearsOnlyMinority, 2_000);
 });
 
-test('timers: in one pass as by looking for the end of each', () => {
-  expectAgreement(histories, checkPunctualTimers, isUnpunctual, 2_000);
+test('timers: in one pass as by looking for the end of each', async () => {
+  await expectAgreement(histories, checkPunctualTimers, isUnpunctual, 2_000);
 });
 
 /** Activities begin and end twenty seconds apart, over several runs; the recovery and the reading come at any time. */
@@ -154,8 +154,8 @@ const labours: fc.Arbitrary<History> = fc
       .history();
   });
 
-test('progress: from the last run as by searching an answer to each event', () => {
-  expectAgreement(labours, checkWorkflowProgress, isStuck, 2_000);
+test('progress: from the last run as by searching an answer to each event', async () => {
+  await expectAgreement(labours, checkWorkflowProgress, isStuck, 2_000);
 });
 
 /** Workflows with their histories and a number of provider entries, possibly two with the same number. */
@@ -192,6 +192,6 @@ const payments: fc.Arbitrary<History> = fc
     return recording.history();
   });
 
-test('payments: in one pass as by counting those of each workflow', () => {
-  expectAgreement(payments, checkPayments, isPaidWrongly, 1_000);
+test('payments: in one pass as by counting those of each workflow', async () => {
+  await expectAgreement(payments, checkPayments, isPaidWrongly, 1_000);
 });

@@ -1,5 +1,5 @@
 // Refusals and deletions are permanently: both checks against their definitions, written out.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { test } from 'vitest';
 import { idempotentReplies } from '../../../../src/checkers/exactly-once/idempotent-replies.ts';
 import { checkBoundedSiblings } from '../../../../src/models/dynamo/checks/bounded-siblings.ts';
@@ -14,14 +14,14 @@ const checkIdempotentReplies = idempotentReplies({
 
 const outcomes = fc.constantFrom('ok', 'ok', 'fail', 'fail', 'info');
 
-test('refused-and-accepted: of two equal requests, one succeeds and one is refused permanently', () => {
+test('refused-and-accepted: of two equal requests, one succeeds and one is refused permanently', async () => {
   const attempt = fc.record({
     request: fc.constantFrom('r1', 'r2'),
     units: fc.constantFrom(1, 2),
     outcome: outcomes,
     error: fc.constantFrom('sold out', 'reservation timed out', 'busy'),
   });
-  expectSameAnomaly(
+  await expectSameAnomaly(
     'refused-and-accepted',
     fc.array(attempt, { minLength: 2, maxLength: 8 }),
     (attempts) => {
@@ -40,7 +40,7 @@ test('refused-and-accepted: of two equal requests, one succeeds and one is refus
   );
 });
 
-test('resurrected-value: a final read returns a value that a successful update had replaced', () => {
+test('resurrected-value: a final read returns a value that a successful update had replaced', async () => {
   // The value of a put is its position.
   const values = fc.subarray([0, 1, 2, 3]);
   const step = fc.record({
@@ -50,7 +50,7 @@ test('resurrected-value: a final read returns a value that a successful update h
     outcome: fc.oneof(fc.constant('ok'), outcomes),
     read: values,
   });
-  expectSameAnomaly(
+  await expectSameAnomaly(
     'resurrected-value',
     fc.tuple(fc.array(step, { minLength: 4, maxLength: 10 }), values),
     ([steps, left]) => {

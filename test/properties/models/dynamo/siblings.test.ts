@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import {
   contextOf,
@@ -68,8 +68,8 @@ function survivors(heard: Iterable<KnownWrite>): string {
 const anyReplicas = fc.array(anyStep, { maxLength: 40 }).map(play);
 
 describe('siblings', () => {
-  test('are the writes that no other write had seen', () => {
-    fc.assert(
+  test('are the writes that no other write had seen', async () => {
+    await fc.assert(
       fc.property(anyReplicas, (replicas) => {
         for (const { siblings, heard } of replicas)
           expect(identityOf(siblings).split(' ').sort().join(' ')).toBe(survivors(heard));
@@ -77,8 +77,8 @@ describe('siblings', () => {
     );
   });
 
-  test('merge in any order, grouping and number of times to the same', () => {
-    fc.assert(
+  test('merge in any order, grouping and number of times to the same', async () => {
+    await fc.assert(
       fc.property(anyReplicas, (replicas) => {
         const [a = [], b = [], c = []] = replicas.map(({ siblings }) => siblings);
         const all = identityOf(mergeSiblings(mergeSiblings(a, b), c));
@@ -91,8 +91,8 @@ describe('siblings', () => {
     );
   });
 
-  test('hold nothing that their own context of a later write would not cover', () => {
-    fc.assert(
+  test('hold nothing that their own context of a later write would not cover', async () => {
+    await fc.assert(
       fc.property(anyReplicas, (replicas) => {
         for (const { siblings } of replicas) {
           const next = { dot: { actor: 'z', count: 1 }, context: contextOf(siblings), value: null, writtenMicros: 0 };

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { LINEARIZABLE_REGIONS } from '../../../../src/models/dynamodb/checks/items.ts';
 import { History } from '../../../../src/history/history.ts';
@@ -46,9 +46,9 @@ function historyOf(steps: readonly (typeof step extends fc.Arbitrary<infer Step>
   );
 }
 
-test('regions are checked as by trying every order in every region', () => {
+test('regions are checked as by trying every order in every region', async () => {
   const seen = { right: 0, wrong: 0 };
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 12 }), (steps) => {
       const history = historyOf(steps);
       const isRight = isRegionalSlowly(history, REGIONS);

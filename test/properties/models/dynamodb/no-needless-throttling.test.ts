@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { noNeedlessThrottling } from '../../../../src/models/dynamodb/checks/capacity.ts';
 import { History, type Invocation } from '../../../../src/history/history.ts';
@@ -61,9 +61,9 @@ function historyOf(writes: readonly Asked[], perSecond: number, limit: number): 
   return new History(lines.map((line, index) => ({ ...line, index }) as Operation));
 }
 
-test('a server that keeps to its bucket is never accused', () => {
+test('a server that keeps to its bucket is never accused', async () => {
   let throttled = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(asked, { minLength: 15, maxLength: 40 }), (writes) => {
       const verdict = checkNoNeedlessThrottling(historyOf(writes, PER_SECOND, PER_SECOND));
       throttled += verdict.exercised['throttled'] ?? 0;
@@ -152,6 +152,6 @@ function isThrottledNeedlessly(history: History): boolean {
     });
 }
 
-test('throttling is needless exactly where a replay of both buckets has a token at every line of the write', () => {
-  expectAgreement(partitioned, checkNoNeedlessThrottling, isThrottledNeedlessly, 2_000);
+test('throttling is needless exactly where a replay of both buckets has a token at every line of the write', async () => {
+  await expectAgreement(partitioned, checkNoNeedlessThrottling, isThrottledNeedlessly, 2_000);
 });

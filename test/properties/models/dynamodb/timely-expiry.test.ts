@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { timelyExpiry } from '../../../../src/models/dynamodb/checks/timely-expiry.ts';
 import type { History } from '../../../../src/history/history.ts';
@@ -59,8 +59,8 @@ const histories: fc.Arbitrary<History> = fc
     return recording.state('s1', { ann: [['s1'], [tokens[kept] ?? null]] }).history();
   });
 
-test('sessions are checked as by looking at all writes for each read', () => {
-  expectAgreement(histories, checkTimelyExpiry, (history) => isUntimely(history, LIMITS), 3_000);
+test('sessions are checked as by looking at all writes for each read', async () => {
+  await expectAgreement(histories, checkTimelyExpiry, (history) => isUntimely(history, LIMITS), 3_000);
 });
 
 test('an item must be readable until it expires', () => {

@@ -1,5 +1,5 @@
 // `no-needless-miss` against its definition, in one region of three zones where one thing happens each second.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { test } from 'vitest';
 import type { Verdict } from '../../../../src/checkers/core/verdict.ts';
 import { noNeedlessMiss } from '../../../../src/models/evcache/checks/no-needless-miss.ts';
@@ -95,8 +95,8 @@ function wasStored(since: readonly Step[], read: Step): boolean {
   return inReach(read).filter((server) => since.every(({ down }) => !down.includes(server))).length >= 2;
 }
 
-test('needless-miss: a reachable server has the current entry', () => {
-  expectSameAnomaly('needless-miss', stories, check, ([steps]) =>
+test('needless-miss: a reachable server has the current entry', async () => {
+  await expectSameAnomaly('needless-miss', stories, check, ([steps]) =>
     steps.some((read, at) => {
       const since = sinceCurrentPut(steps.slice(0, at));
       return read.what === 'miss' && !read.isDelayed && (wasServed(since, read) || wasStored(since, read));
@@ -104,14 +104,14 @@ test('needless-miss: a reachable server has the current entry', () => {
   );
 });
 
-test('single-copy: an update is acknowledged with fewer than two zones reachable', () => {
-  expectSameAnomaly('single-copy', stories, check, ([steps]) =>
+test('single-copy: an update is acknowledged with fewer than two zones reachable', async () => {
+  await expectSameAnomaly('single-copy', stories, check, ([steps]) =>
     steps.some((step) => (step.what === 'put' || step.what === 'delete') && inReach(step).length < 2),
   );
 });
 
-test('cold-zone: at most one zone has failed, and one lacks an acknowledged, current entry', () => {
-  expectSameAnomaly('cold-zone', stories, check, ([steps, warm]) => {
+test('cold-zone: at most one zone has failed, and one lacks an acknowledged, current entry', async () => {
+  await expectSameAnomaly('cold-zone', stories, check, ([steps, warm]) => {
     const failed = new Set(steps.flatMap(({ down }) => down));
     return failed.size <= 1 && sinceCurrentPut(steps)[0]?.what === 'put' && warm.length < SERVERS.length;
   });

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { minorityRefuses } from '../../../../src/checkers/availability/minority-refuses.ts';
 import { checkRegionalRefusal } from '../../../../src/models/geo/checks/regional-refusal.ts';
@@ -21,9 +21,9 @@ const step = fc.oneof(
   { weight: 4, arbitrary: fc.record({ kind: fc.constant('ask' as const), client: fc.nat({ max: 3 }) }) },
 );
 
-test('who is cut off from the majority is found by reach in a graph as by following every rumour', () => {
+test('who is cut off from the majority is found by reach in a graph as by following every rumour', async () => {
   const seen = { cutOff: 0, connected: 0 };
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 14 }), (steps) => {
       const history = record(new Recording(SERVERS), steps, (at) => ['write', ['x', at]]).history();
       const expected = history.invocations.filter((invocation) => isCutOffSlowly(history, invocation, SERVERS));
@@ -38,13 +38,13 @@ test('who is cut off from the majority is found by reach in a graph as by follow
   expect(Math.min(seen.cutOff, seen.connected)).toBeGreaterThan(100);
 });
 
-test('a trip is booked blindly where no rumour from its region could have come', () => {
+test('a trip is booked blindly where no rumour from its region could have come', async () => {
   const described = SERVERS.map((name, i) => ({ name, votes: true, quorum: i < 3 ? 'west' : 'east' }));
   const histories = fc.array(step, { maxLength: 14 }).map((steps) => {
     const recording = new Recording(SERVERS, SERVERS, described);
     return record(recording, steps, (at) => ['travel', { trip: at, from: 'west', to: 'east' }]).history();
   });
-  expectAgreement(histories, checkRegionalRefusal, (history) => isBookedBlindly(history, SERVERS), 1_000);
+  await expectAgreement(histories, checkRegionalRefusal, (history) => isBookedBlindly(history, SERVERS), 1_000);
 });
 
 /** `ask` begins or ends an operation of the client; `end` ends the fault with that index. */

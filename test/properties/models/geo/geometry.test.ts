@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { cellToLatLng, getPentagons, greatCircleDistance } from 'h3-js';
 import { expect, test } from 'vitest';
 import { exactGeometry } from '../../../../src/models/geo/checks/exact-geometry.ts';
@@ -24,9 +24,9 @@ const offset = fc
   .map(([north, east]): Point => [north / 1e4, east / 1e4]);
 const near = (town: Point, [north, east]: Point): Point => [town[0] + north, town[1] + east];
 
-test('the quarters around a circle contain every point in it', () => {
+test('the quarters around a circle contain every point in it', async () => {
   let found = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.constantFrom(...TOWNS),
       offset,
@@ -96,8 +96,8 @@ const DEFINITIONS: Readonly<Record<string, (report: Report, story: Story) => boo
   },
 };
 
-test.each(Object.entries(DEFINITIONS))('exact-geometry agrees with the definition of %s', (kind, isWrong) => {
-  expectSameAnomaly(kind, STORIES, check, (story) => story.reports.some((report) => isWrong(report, story)));
+test.each(Object.entries(DEFINITIONS))('exact-geometry agrees with the definition of %s', async (kind, isWrong) => {
+  await expectSameAnomaly(kind, STORIES, check, (story) => story.reports.some((report) => isWrong(report, story)));
 });
 
 test.each([

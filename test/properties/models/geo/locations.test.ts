@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { test } from 'vitest';
 import { steadyIndex } from '../../../../src/models/geo/checks/steady-index.ts';
 import { expectSameAnomaly } from '../../../helpers/expect-agreement.ts';
@@ -38,8 +38,8 @@ function check(steps: readonly Step[]) {
   return steadyIndex({ toleranceMeters: 1 }).check(recording.history());
 }
 
-test.each(['older-location', 'vanished-driver'])('steady-index agrees with the definition of %s', (kind) => {
-  expectSameAnomaly(kind, fc.array(STEP, { minLength: 8, maxLength: 16 }), check, (steps) =>
+test.each(['older-location', 'vanished-driver'])('steady-index agrees with the definition of %s', async (kind) => {
+  await expectSameAnomaly(kind, fc.array(STEP, { minLength: 8, maxLength: 16 }), check, (steps) =>
     steps.some(({ isReport, flag, node, latitude }, i) => {
       const before = steps.slice(0, i);
       const known = Math.max(

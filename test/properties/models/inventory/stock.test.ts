@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { test } from 'vitest';
 import { checkNoLostReservation } from '../../../../src/models/inventory/checks/no-lost-reservation.ts';
 import { checkNoOversell } from '../../../../src/models/inventory/checks/no-oversell.ts';
@@ -93,18 +93,23 @@ function resultOf(begun: Turn, { held, sold, surplus }: Turn): object {
   return level(held, others, STOCK - 2 * (held.length + others.length) + surplus);
 }
 
-test('oversell: by intervals as at every line', () => {
+test('oversell: by intervals as at every line', async () => {
   const some = histories('reserve', 'reserve', 'reserve', 'confirm', 'cancel', 'stock');
-  expectAgreement(some, checkNoOversell, (history) => oversells(history, STOCK), RUNS);
+  await expectAgreement(some, checkNoOversell, (history) => oversells(history, STOCK), RUNS);
 });
 
-test('conservation: reading by reading', () => {
-  expectAgreement(histories('stock'), checkStockConservation, (history) => makesOrLosesUnits(history, STOCK), RUNS);
+test('conservation: reading by reading', async () => {
+  await expectAgreement(
+    histories('stock'),
+    checkStockConservation,
+    (history) => makesOrLosesUnits(history, STOCK),
+    RUNS,
+  );
 });
 
-test('life cycles: by maps as by the definition', () => {
+test('life cycles: by maps as by the definition', async () => {
   const some = histories('reserve', 'reserve', 'confirm', 'cancel', 'expired');
-  expectAgreement(
+  await expectAgreement(
     some,
     reservationLifeCycle(CLOCKS).check,
     (history) => endsWrongly(history, CLOCK_ERROR_MILLIS * 1_000),
@@ -112,7 +117,7 @@ test('life cycles: by maps as by the definition', () => {
   );
 });
 
-test('lost reservations: by intervals as reading by reading', () => {
+test('lost reservations: by intervals as reading by reading', async () => {
   const some = histories('reserve', 'reserve', 'confirm', 'cancel', 'expired', 'stock', 'stock');
-  expectAgreement(some, checkNoLostReservation, losesReservations, RUNS);
+  await expectAgreement(some, checkNoLostReservation, losesReservations, RUNS);
 });

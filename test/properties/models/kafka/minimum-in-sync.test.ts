@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { checkMinimumInSync } from '../../../../src/models/kafka/checks/minimum-in-sync.ts';
 import type { History, Invocation } from '../../../../src/history/history.ts';
@@ -48,9 +48,9 @@ function isAcknowledgedBelow(history: History, { invoke, completion, outcome }: 
   });
 }
 
-test('acknowledged below the minimum: by search as by the definition', () => {
+test('acknowledged below the minimum: by search as by the definition', async () => {
   const seen = { wrong: 0, right: 0 };
-  fc.assert(
+  await fc.assert(
     fc.property(histories, (history) => {
       const expected = history.of('send').some((operation) => isAcknowledgedBelow(history, operation));
       seen[expected ? 'wrong' : 'right']++;
@@ -61,11 +61,11 @@ test('acknowledged below the minimum: by search as by the definition', () => {
   expect(Math.min(seen.wrong, seen.right)).toBeGreaterThan(scaled(20));
 });
 
-test('commits and admissions between statements: by one pass as by comparing all pairs', () => {
+test('commits and admissions between statements: by one pass as by comparing all pairs', async () => {
   const small = fc.nat({ max: 2 });
   const drawn = fc.record({ server: fc.nat({ max: 1 }), epoch: small, size: small, highWatermark: small, end: small });
   const seen = { wrong: 0, right: 0 };
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(drawn, { maxLength: 8 }), (all) => {
       const recording = new Recording().planned({ minInsyncReplicas: 2 });
       for (const { server, epoch, size, highWatermark, end } of all) {

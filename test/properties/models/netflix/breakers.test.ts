@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { boundedRetries } from '../../../../src/models/netflix/checks/bounded-retries.ts';
 import { breakerContract } from '../../../../src/models/netflix/checks/breaker-contract.ts';
@@ -111,11 +111,16 @@ function isDecidedWrongly(all: readonly Event[]): boolean {
 
 const eventsOf = (history: History): readonly Event[] => recorded.get(history) ?? [];
 
-test('breaker-contract agrees with a reference that replays all events before each decision', () => {
-  expectAgreement(events.map(historyOf), checkBreakerContract, (history) => isDecidedWrongly(eventsOf(history)), 1_000);
+test('breaker-contract agrees with a reference that replays all events before each decision', async () => {
+  await expectAgreement(
+    events.map(historyOf),
+    checkBreakerContract,
+    (history) => isDecidedWrongly(eventsOf(history)),
+    1_000,
+  );
 });
 
-test('bounded-retries agrees with a count in every period', () => {
+test('bounded-retries agrees with a count in every period', async () => {
   const isAmplified = (history: History): boolean => {
     const all = eventsOf(history);
     const isExceeded = (period: readonly Event[]): boolean =>
@@ -123,7 +128,7 @@ test('bounded-retries agrees with a count in every period', () => {
       1 + period.filter(([, , what]) => what === 'sent').length / 2;
     return all.some((_, from) => all.some((__, to) => isExceeded(all.slice(from, to + 1))));
   };
-  expectAgreement(events.map(historyOf), checkBoundedRetries, isAmplified, 1_000);
+  await expectAgreement(events.map(historyOf), checkBoundedRetries, isAmplified, 1_000);
 });
 
 test('the plan limits the attempts of a call', () => {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import {
   DETECTION_TIME,
@@ -8,13 +8,13 @@ import {
 import { Recording } from '../../../helpers/recording.ts';
 import { scaled } from '../../../helpers/scale.ts';
 
-test('false deaths and detection time: from the states of the cluster as by a stopwatch for each node', () => {
+test('false deaths and detection time: from the states of the cluster as by a stopwatch for each node', async () => {
   const event = fc.record({
     node: fc.constantFrom(2, 3),
     isDeclared: fc.boolean(),
     seconds: fc.integer({ min: 1, max: 5 }),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(event, { minLength: 6 }), (events) => {
       const recording = new Recording();
       const down = new Map<number, { readonly since: number; isDetected: boolean }>();

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { test } from 'vitest';
 import { checkNoDoubleDispatch } from '../../../../src/models/ringpop/checks/no-double-dispatch.ts';
 import { checkNoIdleDriver } from '../../../../src/models/ringpop/checks/no-idle-driver.ts';
@@ -46,8 +46,8 @@ const histories: fc.Arbitrary<History> = fc
     return recording.history();
   });
 
-test('rides that overlap are those that no order of decisions explains', () => {
-  expectAgreement(histories, checkNoDoubleDispatch, (history) => !canBeDecided(history), 2_000);
+test('rides that overlap are those that no order of decisions explains', async () => {
+  await expectAgreement(histories, checkNoDoubleDispatch, (history) => !canBeDecided(history), 2_000);
 });
 
 /** Drivers report, and riders get one of them, none or no answer. The system recovers before one of the first steps. */
@@ -95,6 +95,6 @@ const requests: fc.Arbitrary<History> = fc
     return recording.history();
   });
 
-test('no-idle-driver agrees with a scan of all trips at every entry', () => {
-  expectAgreement(requests, checkNoIdleDriver, isDriverIdle, 2_000);
+test('no-idle-driver agrees with a scan of all trips at every entry', async () => {
+  await expectAgreement(requests, checkNoIdleDriver, isDriverIdle, 2_000);
 });

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { test } from 'vitest';
 import { detectorAccuracy } from '../../../../src/models/ringpop/checks/detector-accuracy.ts';
 import { checkRingAgreement } from '../../../../src/models/ringpop/checks/ring-agreement.ts';
@@ -11,7 +11,7 @@ const checkDetectorAccuracy = detectorAccuracy({ toleratedMicros: 4_000, lookBac
 const SERVERS = ['s1', 's2', 's3'];
 const MILLI = 1_000_000;
 
-test('rings agree: by one ring for each set of members as by all pairs', () => {
+test('rings agree: by one ring for each set of members as by all pairs', async () => {
   const members = fc.oneof(fc.constant(SERVERS), fc.constant(['s2', 's1']), fc.shuffledSubarray(SERVERS));
   const ring = fc.record({
     members,
@@ -36,10 +36,10 @@ test('rings agree: by one ring for each set of members as by all pairs', () => {
         rings.some((b) => a.owners.cell !== b.owners.cell || a.checksum !== b.checksum),
     );
   };
-  expectAgreement(histories, checkRingAgreement, isWrong, 2_000);
+  await expectAgreement(histories, checkRingAgreement, isWrong, 2_000);
 });
 
-test('a declaration is hasty: by intervals as by looking at every millisecond', () => {
+test('a declaration is hasty: by intervals as by looking at every millisecond', async () => {
   const toleratedMillis = 4;
   const histories = fc.array(fc.tuple(fc.nat(2), fc.nat(20)), { maxLength: 14 }).map((events) => {
     const recording = new Recording().planned({ suspicionMicros: 0 });
@@ -63,5 +63,5 @@ test('a declaration is hasty: by intervals as by looking at every millisecond', 
       return remembered.filter((at) => count('start-pause', at) > count('stop-pause', at)).length <= toleratedMillis;
     });
   };
-  expectAgreement(histories, checkDetectorAccuracy, isWrong, 1_000);
+  await expectAgreement(histories, checkDetectorAccuracy, isWrong, 1_000);
 });

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { test } from 'vitest';
 import { checkNoLostTrip } from '../../../../src/models/ringpop/checks/no-lost-trip.ts';
 import type { History } from '../../../../src/history/history.ts';
@@ -25,7 +25,7 @@ function isWrong({ invocations }: History): boolean {
   );
 }
 
-test('a trip is lost: in one pass as by all pairs of answers', () => {
+test('a trip is lost: in one pass as by all pairs of answers', async () => {
   const answer = fc.record({
     trip: fc.constantFrom('t1', 't1', 't1', 't2'),
     driver: fc.constantFrom('d1', 'd1', 'd1', 'd2'),
@@ -43,5 +43,5 @@ test('a trip is lost: in one pass as by all pairs of answers', () => {
     }
     return recording.history();
   });
-  expectAgreement(histories, checkNoLostTrip, isWrong, 2_000);
+  await expectAgreement(histories, checkNoLostTrip, isWrong, 2_000);
 });

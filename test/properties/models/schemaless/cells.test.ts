@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { test } from 'vitest';
 import { LINEARIZABLE_CELLS } from '../../../../src/models/schemaless/checks/cell-reads.ts';
 import { checkImmutableCells } from '../../../../src/models/schemaless/checks/immutable-cells.ts';
@@ -52,10 +52,10 @@ function record(drawn: readonly Turn[]): History {
   return recording.history();
 }
 
-test('a cell: in one pass as by a search for an order', () => {
+test('a cell: in one pass as by a search for an order', async () => {
   const check = (history: History): ReturnType<typeof checkImmutableCells> => {
     const verdict = checkImmutableCells(history);
     return verdict.verdict === 'violated' ? verdict : LINEARIZABLE_CELLS.check(history);
   };
-  expectAgreement(turns.map(record), check, isNoCell, 2_000);
+  await expectAgreement(turns.map(record), check, isNoCell, 2_000);
 });

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { test } from 'vitest';
 import { INDEX_AGREEMENT } from '../../../../src/models/schemaless/checks/index-agreement.ts';
 import { CONSISTENT_PREFIX } from '../../../../src/models/schemaless/checks/cell-reads.ts';
@@ -46,18 +46,18 @@ const histories: fc.Arbitrary<History> = fates.map((drawn) => {
   return recording.read(2, without(3)).history();
 });
 
-test('lost cells: as by looking for each', () => {
-  expectAgreement(histories, checkLostCells, isCellLost, 1_000);
+test('lost cells: as by looking for each', async () => {
+  await expectAgreement(histories, checkLostCells, isCellLost, 1_000);
 });
 
-test('prefixes of followers: as by comparing every two writes', () => {
-  expectAgreement(histories, CONSISTENT_PREFIX.check, isPrefixBroken, 1_000);
+test('prefixes of followers: as by comparing every two writes', async () => {
+  await expectAgreement(histories, CONSISTENT_PREFIX.check, isPrefixBroken, 1_000);
 });
 
-test('triggers: as by looking back from each', () => {
-  expectAgreement(histories, checkTriggerDelivery, isTriggerWrong, 1_000);
+test('triggers: as by looking back from each', async () => {
+  await expectAgreement(histories, checkTriggerDelivery, isTriggerWrong, 1_000);
 });
 
-test('index-agreement agrees with a direct listing of the expected entries', () => {
-  expectAgreement(histories, checkIndexAgreement, isIndexWrong, 1_000);
+test('index-agreement agrees with a direct listing of the expected entries', async () => {
+  await expectAgreement(histories, checkIndexAgreement, isIndexWrong, 1_000);
 });

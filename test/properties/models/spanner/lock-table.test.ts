@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type LockMode, LockTable } from '../../../../src/models/spanner/servers/lock-table.ts';
 import type { Host } from '../../../../src/simulation/host.ts';
@@ -82,8 +82,8 @@ class Bench {
   }
 }
 
-test('no two transactions hold conflicting locks, and none deadlocks', () => {
-  fc.assert(
+test('no two transactions hold conflicting locks, and none deadlocks', async () => {
+  await fc.assert(
     fc.property(schedule, (transactions) => {
       const bench = new Bench(transactions);
       bench.run();

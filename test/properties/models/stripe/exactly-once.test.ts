@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { test } from 'vitest';
 import { checkEventDelivery } from '../../../../src/models/stripe/checks/event-delivery.ts';
 import { EXACTLY_ONCE_CHARGE } from '../../../../src/models/stripe/checks/exactly-once-payments.ts';
@@ -77,11 +77,16 @@ function record(drawn: readonly Turn[]): History {
   return recording.history();
 }
 
-test('charges: by maps as by the definition', () => {
-  expectAgreement(histories('charge', 'charge', 'charge', 'capture'), EXACTLY_ONCE_CHARGE.check, chargesWrongly, RUNS);
+test('charges: by maps as by the definition', async () => {
+  await expectAgreement(
+    histories('charge', 'charge', 'charge', 'capture'),
+    EXACTLY_ONCE_CHARGE.check,
+    chargesWrongly,
+    RUNS,
+  );
 });
 
-test('refunds: by running sums as by the definition', () => {
+test('refunds: by running sums as by the definition', async () => {
   const entries = fc.array(fc.tuple(fc.boolean(), fc.constantFrom('a', 'b'), fc.constantFrom(20, 60, 100)), {
     minLength: 1,
     maxLength: 8,
@@ -93,10 +98,10 @@ test('refunds: by running sums as by the definition', () => {
     );
     return recording.history();
   });
-  expectAgreement(drawn, checkNoOverRefund, refundsTooMuch, RUNS);
+  await expectAgreement(drawn, checkNoOverRefund, refundsTooMuch, RUNS);
 });
 
-test('captures: by running sums as by the definition', () => {
+test('captures: by running sums as by the definition', async () => {
   const type = fc.constantFrom('authorization', 'authorization', 'capture', 'capture', 'void', 'refund', 'reversal');
   const entries = fc.array(fc.tuple(type, fc.constantFrom(20, 60, 100)), { minLength: 1, maxLength: 5 });
   const drawn = fc.tuple(entries, fc.constantFrom('ok', 'fail', 'info')).map(([all, outcome]) => {
@@ -105,15 +110,15 @@ test('captures: by running sums as by the definition', () => {
     all.forEach(([name, cents], i) => stated(recording, i, name, `${name} ${i}`, cents));
     return recording.history();
   });
-  expectAgreement(drawn, checkNoOverCapture, capturesTooMuch, RUNS);
+  await expectAgreement(drawn, checkNoOverCapture, capturesTooMuch, RUNS);
 });
 
-test('replies: by maps as by the definition', () => {
-  expectAgreement(histories('charge'), checkIdempotentReplies, repliesDiffer, RUNS);
+test('replies: by maps as by the definition', async () => {
+  await expectAgreement(histories('charge'), checkIdempotentReplies, repliesDiffer, RUNS);
 });
 
-test('the ledger: in one sweep as by the definition', () => {
-  expectAgreement(
+test('the ledger: in one sweep as by the definition', async () => {
+  await expectAgreement(
     histories('charge', 'charge', 'charge', 'capture', 'journal'),
     checkLedgerAgreement,
     ledgerIsWrong,
@@ -121,6 +126,6 @@ test('the ledger: in one sweep as by the definition', () => {
   );
 });
 
-test('events: by maps as by the definition', () => {
-  expectAgreement(histories('event', 'event', 'event', 'journal'), checkEventDelivery, eventsAreWrong, RUNS);
+test('events: by maps as by the definition', async () => {
+  await expectAgreement(histories('event', 'event', 'event', 'journal'), checkEventDelivery, eventsAreWrong, RUNS);
 });

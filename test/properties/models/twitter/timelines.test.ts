@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { timeOrderedIds } from '../../../../src/models/twitter/checks/time-ordered-ids.ts';
 import { readYourTweets } from '../../../../src/models/twitter/checks/read-your-tweets.ts';
@@ -45,8 +45,8 @@ const tweeting: fc.Arbitrary<History> = fc
     return recording.history();
   });
 
-test('ids are wrong exactly where two tweets contradict each other', () => {
-  expectAgreement(
+test('ids are wrong exactly where two tweets contradict each other', async () => {
+  await expectAgreement(
     tweeting,
     checkTimeOrderedIds,
     (history) => hasWrongIds(history, BOUND_MICROS * NANOS_PER_MICRO),
@@ -80,9 +80,9 @@ const reading: fc.Arbitrary<History> = fc
     return recording.final().perform(99, 'timeline', { user: 'u1' }, { user: 'u1', tweets }).history();
   });
 
-test('a timeline is wrong exactly where the definition says so', () => {
+test('a timeline is wrong exactly where the definition says so', async () => {
   const isWrong = (history: History): boolean => hasWrongTimeline(history, LENGTH);
-  expectAgreement(reading, checkCompleteTimelines, isWrong, 2_000);
+  await expectAgreement(reading, checkCompleteTimelines, isWrong, 2_000);
 });
 
 /** One user tweets, deletes and reads on one device, which shows some of the tweets, mostly in order. */
@@ -112,12 +112,12 @@ const alone: fc.Arbitrary<History> = fc
     return recording.history();
   });
 
-test('a timeline is disorderly exactly where two of its tweets are', () => {
-  expectAgreement(alone, checkOrderlyTimelines, (history) => isDisorderly(history, LENGTH), 2_000);
+test('a timeline is disorderly exactly where two of its tweets are', async () => {
+  await expectAgreement(alone, checkOrderlyTimelines, (history) => isDisorderly(history, LENGTH), 2_000);
 });
 
-test('an own tweet is missing exactly where the definition says so', () => {
-  expectAgreement(
+test('an own tweet is missing exactly where the definition says so', async () => {
+  await expectAgreement(
     alone,
     checkReadYourTweets,
     (history) => missesOwnTweet(history, LENGTH, BOUND_MICROS * NANOS_PER_MICRO),
@@ -136,6 +136,6 @@ test.each([
   expect(checkReadYourTweets(recording.history()).verdict).toBe(verdict);
 });
 
-test('a deleted tweet reappears exactly where three timelines show it', () => {
-  expectAgreement(alone, checkNoReappearingTweet, (history) => showsDeletedAgain(history, LENGTH), 2_000);
+test('a deleted tweet reappears exactly where three timelines show it', async () => {
+  await expectAgreement(alone, checkNoReappearingTweet, (history) => showsDeletedAgain(history, LENGTH), 2_000);
 });

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { test } from 'vitest';
 import {
   MESSAGE_ORDER,
@@ -132,20 +132,20 @@ function record(drawn: readonly Turn[]): History {
   return scribe.recording.history();
 }
 
-test('lost messages: by maps as by the definition', () => {
+test('lost messages: by maps as by the definition', async () => {
   const kinds = ['send', 'send', 'end', 'end', 'display', 'tick', 'look', 'look', 'radio', 'heal'] as const;
-  expectAgreement(histories(16, ...kinds), checkNoLostMessage, losesMessages, RUNS);
+  await expectAgreement(histories(16, ...kinds), checkNoLostMessage, losesMessages, RUNS);
 });
 
-test('duplicates, misdelivery and phantoms: by maps as by the definition', () => {
+test('duplicates, misdelivery and phantoms: by maps as by the definition', async () => {
   const drawn = histories(12, 'send', 'send', 'end', 'display', 'display');
-  expectAgreement(drawn, NO_DUPLICATE_MESSAGE.check, showsTwice, RUNS);
-  expectAgreement(drawn, NO_MISDELIVERY.check, misdelivers, RUNS);
-  expectAgreement(drawn, NO_PHANTOM_MESSAGE.check, showsPhantoms, RUNS);
+  await expectAgreement(drawn, NO_DUPLICATE_MESSAGE.check, showsTwice, RUNS);
+  await expectAgreement(drawn, NO_MISDELIVERY.check, misdelivers, RUNS);
+  await expectAgreement(drawn, NO_PHANTOM_MESSAGE.check, showsPhantoms, RUNS);
 });
 
-test('order: in one sweep as by the definition', () => {
-  expectAgreement(
+test('order: in one sweep as by the definition', async () => {
+  await expectAgreement(
     histories(24, 'send', 'send', 'end', 'end', 'display', 'display', 'tick'),
     MESSAGE_ORDER.check,
     breaksOrder,
@@ -153,17 +153,22 @@ test('order: in one sweep as by the definition', () => {
   );
 });
 
-test('ticks: by maps as by the definition', () => {
-  expectAgreement(histories(16, 'send', 'end', 'display', 'tick', 'tick', 'open'), checkTruthfulTicks, ticksLie, RUNS);
+test('ticks: by maps as by the definition', async () => {
+  await expectAgreement(
+    histories(16, 'send', 'end', 'display', 'tick', 'tick', 'open'),
+    checkTruthfulTicks,
+    ticksLie,
+    RUNS,
+  );
   // Some of these have final `look` operations on both sides, which make ticks due.
   const looking = histories(20, 'send', 'end', 'display', 'tick', 'open', 'look', 'look', 'radio', 'heal');
-  expectAgreement(looking, checkTruthfulTicks, ticksLie, RUNS);
+  await expectAgreement(looking, checkTruthfulTicks, ticksLie, RUNS);
 });
 
-test('ids: by a map as by the definition', () => {
-  expectAgreement(histories(12, 'send', 'end'), checkUniqueMessageIds, reusesIds, RUNS);
+test('ids: by a map as by the definition', async () => {
+  await expectAgreement(histories(12, 'send', 'end'), checkUniqueMessageIds, reusesIds, RUNS);
 });
 
-test('sessions: in one sweep as by the definition', () => {
-  expectAgreement(histories(8, 'session', 'session', 'garble'), checkSessionIsolation, disturbsSessions, RUNS);
+test('sessions: in one sweep as by the definition', async () => {
+  await expectAgreement(histories(8, 'session', 'session', 'garble'), checkSessionIsolation, disturbsSessions, RUNS);
 });

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { checkLinearizability } from '../../../../src/checkers/linearizability/check-linearizability.ts';
 import type { Call } from '../../../../src/checkers/linearizability/spec.ts';
@@ -21,8 +21,8 @@ const callsOf: Readonly<Record<string, fc.Arbitrary<Call>>> = {
 describe('state outside the footprint of a call', () => {
   const specs = specNames.map(specOf).filter((spec) => spec.footprint !== undefined);
 
-  test.each(specs)('is unchanged and irrelevant: $name', (spec) => {
-    fc.assert(
+  test.each(specs)('is unchanged and irrelevant: $name', async (spec) => {
+    await fc.assert(
       fc.property(callsOf[spec.name]!, registers, registers, (call, state, elsewhere) => {
         const touched = new Set(spec.footprint!(call));
         const isTouched = (key: string): boolean => touched.has(key);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { goodputRecovery } from '../../../../src/checkers/recovery/goodput-recovery.ts';
 import type { History } from '../../../../src/history/history.ts';
@@ -90,7 +90,7 @@ test('is vacuous without a fault, an end of all faults, or enough requests', () 
   expect(summaryOf(checkGoodputRecovery(new Recording().heal().history()))).toBe('vacuous');
 });
 
-test('counts agree with the definition', () => {
+test('counts agree with the definition', async () => {
   const served = fc.record({
     type: fc.constantFrom('ok' as const, 'ok' as const, 'ok' as const, 'ok' as const, 'info' as const),
     isDegraded: fc.constantFrom(false, false, false, false, true),
@@ -99,7 +99,7 @@ test('counts agree with the definition', () => {
   const histories = fc
     .tuple(fc.array(served, { minLength: 8, maxLength: 20 }), fc.nat({ max: 25 }))
     .map(([all, pause]) => historyOf(all, pause));
-  expectAgreement(histories, checkGoodputRecovery, staysDown, 500);
+  await expectAgreement(histories, checkGoodputRecovery, staysDown, 500);
 });
 
 /** Of the requests between recovery and the final phase, more than a quarter had no good answer: each is looked up on its own. */

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type RecoveryOptions, timelyRecovery } from '../../../../src/checkers/recovery/timely-recovery.ts';
 import { OutcomeLog } from '../../../../src/history/outcome-log.ts';
@@ -67,12 +67,12 @@ const CALLS = fc.array(
   { minLength: 10, maxLength: 40 },
 );
 
-test('renaming operations, with their declarations, changes no verdict', () => {
+test('renaming operations, with their declarations, changes no verdict', async () => {
   const seen = new Set<string>();
   const names = fc.shuffledSubarray(NAMES, { minLength: 3 });
-  fc.assert(
-    fc.property(CALLS, names, names, (calls, ...namings) => {
-      const [one, other] = namings.map((f) => {
+  await fc.assert(
+    fc.property(CALLS, names, names, (calls, naming, otherNaming) => {
+      const [one, other] = [naming, otherNaming].map((f) => {
         const lines = calls.map(({ kind, from, millis, outcome }) => `${f[kind]} ${from} ${from + millis} ${outcome}`);
         const operations = { [f[0]!]: { access: 'write', rejections: ['mismatch'] } } as const;
         return check(timedRecords(...PARTITION, ...lines), { operations })

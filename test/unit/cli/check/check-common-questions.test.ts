@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { calls, jsonLinesOf } from '../../../helpers/calls.ts';
 import { checkContent, linesOf } from '../../../helpers/check-content.ts';
@@ -95,7 +95,7 @@ describe('sequential consistency', () => {
   test.each([[['']], [['x', 'y']]])('agrees with a search of all interleavings, for keys %j', async (keys) => {
     const step = fc.record({ isWrite: fc.boolean(), key: fc.constantFrom(...keys), value: fc.nat(2) });
     const session = fc.array(step, { minLength: 1, maxLength: 3 });
-    const property = fc.asyncProperty(fc.array(session, { minLength: 2, maxLength: 3 }), async (sessions) => {
+    const property = fc.property(fc.array(session, { minLength: 2, maxLength: 3 }), async (sessions) => {
       const lines = sessions.flatMap((steps, process) =>
         steps.map(({ isWrite, key, value }) => {
           const at = key === '' ? '' : ` @${key}`;

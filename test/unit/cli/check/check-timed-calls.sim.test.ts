@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { checkContent } from '../../../helpers/check-content.ts';
 import { scaled } from '../../../helpers/scale.ts';
@@ -14,7 +14,7 @@ function check(calls: readonly Call[], spec = 'register') {
 
 test('a coarse clock never makes a correct register look wrong', async () => {
   const steps = fc.array(fc.tuple(fc.nat(2), fc.boolean()), { minLength: 4, maxLength: 20 });
-  const property = fc.asyncProperty(steps, fc.integer({ min: 1, max: 9 }), async (drawn, tick) => {
+  const property = fc.property(steps, fc.integer({ min: 1, max: 9 }), async (drawn, tick) => {
     let state: number | null = null;
     const calls = drawn.map(([client, writes], i): Call => {
       if (writes) state = i;

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import {
   addDot,
@@ -42,8 +42,8 @@ describe('a set of dots', () => {
     expect(formatDots(setOf([2, 3, 1].map((count) => ({ actor: 'a', count }))))).toBe('a:3');
   });
 
-  test('contains exactly the added elements', () => {
-    fc.assert(
+  test('contains exactly the added elements', async () => {
+    await fc.assert(
       fc.property(anyDots, (dots) => {
         const [set, names] = [setOf(dots), namesOf(dots)];
         for (const dot of ALL) expect(hasDot(set, dot)).toBe(names.has(`${dot.actor}${dot.count}`));
@@ -51,8 +51,8 @@ describe('a set of dots', () => {
     );
   });
 
-  test('of a read is the union of the dots and contexts of its siblings', () => {
-    fc.assert(
+  test('of a read is the union of the dots and contexts of its siblings', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.tuple(anyDot, anyDots), { maxLength: 4 }), (writes) => {
         const siblings = writes.map(([{ actor, count }, seen]) => version(actor, count, setOf(seen)));
         expect(formatDots(contextOf(siblings))).toBe(formatDots(setOf(writes.flat(2))));

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { childrenOf, LEAF_LEVEL, MerkleTree } from '../../../../src/models/dynamo/servers/merkle-tree.ts';
 
@@ -26,8 +26,8 @@ function differingKeys(a: MerkleTree, b: MerkleTree): readonly string[] {
 }
 
 describe('MerkleTree', () => {
-  test('has equal roots for equal contents, however they came about', () => {
-    fc.assert(
+  test('has equal roots for equal contents, however they came about', async () => {
+    await fc.assert(
       fc.property(anyContents, (contents) => {
         const entries = Object.entries(contents);
         const other = new MerkleTree();
@@ -38,8 +38,8 @@ describe('MerkleTree', () => {
     );
   });
 
-  test('finds every key that differs, and none when nothing does', () => {
-    fc.assert(
+  test('finds every key that differs, and none when nothing does', async () => {
+    await fc.assert(
       fc.property(anyContents, anyContents, (a, b) => {
         const differing = [...new Set([...Object.keys(a), ...Object.keys(b)])].filter((key) => a[key] !== b[key]);
         const found = differingKeys(treeOf(a), treeOf(b));

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { FailureDetector, type Member, MemberTable } from '../../../../src/models/parts/gossip.ts';
 
@@ -30,8 +30,8 @@ describe('MemberTable', () => {
     expect(table.get('a')?.status).toBe('new');
   });
 
-  test('ends the same in whatever order and how often news arrive', () => {
-    fc.assert(
+  test('ends the same in whatever order and how often news arrive', async () => {
+    await fc.assert(
       fc.property(fc.array(anyMember), fc.array(anyMember), (some, others) => {
         const table = new MemberTable([...some, ...others]);
         expect(sorted(new MemberTable([...others.reverse(), ...some, ...some]))).toEqual(sorted(table));

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import {
   agreeOnInterval,
@@ -202,8 +202,8 @@ describe('agreeOnInterval', () => {
     expect(agreeOnInterval([between(3, 5)])).toEqual(between(3, 5));
   });
 
-  test('gives a stretch on which, and on the ends of which, most sources agree', () => {
-    fc.assert(
+  test('gives a stretch on which, and on the ends of which, most sources agree', async () => {
+    await fc.assert(
       fc.property(fc.array(interval, { minLength: 2, maxLength: 6 }), (sources) => {
         const moments = Array.from({ length: 62 }, (_, moment) => moment);
         const max = Math.max(...moments.map((moment) => countHolding(sources, moment)));

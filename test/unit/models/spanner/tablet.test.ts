@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import {
   type Command,
@@ -55,16 +55,16 @@ const command: fc.Arbitrary<Command> = fc.oneof(
 );
 
 describe('a tablet', () => {
-  test('has the same state on every replica after the same commands', () => {
-    fc.assert(
+  test('has the same state on every replica after the same commands', async () => {
+    await fc.assert(
       fc.property(fc.array(command, { maxLength: 20 }), (commands) => {
         expect(contentOf(tabletAfter(...commands))).toEqual(contentOf(tabletAfter(...commands)));
       }),
     );
   });
 
-  test('continues from a snapshot as it would from the commands that it replaces', () => {
-    fc.assert(
+  test('continues from a snapshot as it would from the commands that it replaces', async () => {
+    await fc.assert(
       fc.property(fc.array(command, { maxLength: 12 }), fc.array(command, { maxLength: 12 }), (before, after) => {
         const restored = new Tablet(WHOLE);
         restored.install(tabletAfter(...before).snapshot());

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { VersionStore } from '../../../../src/models/spanner/servers/tablet.ts';
 
@@ -23,10 +23,10 @@ describe('a version store', () => {
     expect(store.latest('z')).toBeUndefined();
   });
 
-  test('finds the place of versions that come late', () => {
+  test('finds the place of versions that come late', async () => {
     const write = fc.tuple(fc.constantFrom('x', 'y'), fc.nat(30), fc.nat());
     const writes = fc.uniqueArray(write, { selector: ([key, timestamp]) => `${key} ${timestamp}`, maxLength: 20 });
-    fc.assert(
+    await fc.assert(
       fc.property(writes, fc.nat(31), (versions, timestamp) => {
         const seen = versions.filter(([key, at]) => key === 'x' && at <= timestamp).toSorted((a, b) => b[1] - a[1])[0];
         expect(storeWith(versions).readAt('x', timestamp)?.value).toBe(seen?.[2]);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { createHash } from 'node:crypto';
 import { expect, test } from 'vitest';
 import { contentSecurityPolicy } from '../../../../src/report/html/page-html.ts';
@@ -35,8 +35,8 @@ test('a run outside the fault model gets a different page from the same seed wit
   );
 });
 
-test('a hostile name cannot escape the directory or use non-portable characters', () => {
-  fc.assert(
+test('a hostile name cannot escape the directory or use non-portable characters', async () => {
+  await fc.assert(
     fc.property(fc.string({ unit: 'binary', maxLength: 90 }), (name) => {
       const page = systemPageName(name);
       expect(page).toMatch(/^system-[a-z0-9][a-z0-9-]*\.html$/);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { placeLabels } from '../../../../src/report/html/overview/availability-cost.tsx';
 
@@ -12,8 +12,8 @@ test('a label is beside its mark, on the side that has room', () => {
   ]);
 });
 
-test('labels of marks at one point get a line each, inside the frame', () => {
-  fc.assert(
+test('labels of marks at one point get a line each, inside the frame', async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: 16, max: 314 }), fc.integer({ min: 16, max: 354 }), (x, y) => {
       const marks = Array.from({ length: 14 }, () => ({ x, y, text: 'schemaless (226)' }));
       const labels = placeLabels(marks, FRAME).map(({ label }) => label);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type Campaign, RunNumbers } from '../../../../src/search/campaign/campaign.ts';
 import { CAMPAIGN, CANARY, SPANNER, SPLIT_BRAIN } from '../../../helpers/campaign/sample-outcomes.ts';
@@ -25,9 +25,9 @@ test('numbers and runs map one to one, and a run outside the campaign has no num
   expect(numbers.numberOf({ ...rest, seed: 1, system })).toBe(0);
 });
 
-test('shards are a partition, and each has its share of every setting and of every seed', () => {
+test('shards are a partition, and each has its share of every setting and of every seed', async () => {
   const shape = fc.record({ settings: fc.integer({ min: 1, max: 8 }), seeds: fc.integer({ min: 1, max: 40 }) });
-  fc.assert(
+  await fc.assert(
     fc.property(shape, fc.integer({ min: 1, max: 7 }), ({ settings, seeds }, of) => {
       const campaign: Campaign = {
         settings: Array.from({ length: settings }, (_, i) => ({ ...SPANNER, operations: i + 1 })),
@@ -53,9 +53,9 @@ test('shards are a partition, and each has its share of every setting and of eve
   );
 });
 
-test('with shares, each setting runs its own number of consecutive seeds, evenly spread', () => {
+test('with shares, each setting runs its own number of consecutive seeds, evenly spread', async () => {
   const shares = fc.array(fc.integer({ min: 1, max: 70 }), { minLength: 1, maxLength: 5 });
-  fc.assert(
+  await fc.assert(
     fc.property(shares, fc.integer({ min: 1, max: 50 }), (shares, seeds) => {
       const settings = shares.map((_, i) => ({ ...SPANNER, operations: i }));
       const numbers = new RunNumbers({ settings, seeds: { first: 3, last: 2 + seeds }, canary: null, shares });

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Plan } from '../../../../src/definition/plan.ts';
 import { dropOperations } from '../../../../src/search/shrink/operations.ts';
@@ -28,14 +28,14 @@ function needs(...ids: readonly number[]): (plan: Plan) => boolean {
   return ({ operations }) => ids.every((id) => operations.some((operation) => operation.id === id));
 }
 
-test('keeps exactly what is needed, wherever it is', () => {
+test('keeps exactly what is needed, wherever it is', async () => {
   const anyNeed = fc.integer({ min: 1, max: 70 }).chain((count) =>
     fc.record({
       count: fc.constant(count),
       needed: fc.uniqueArray(fc.integer({ min: 0, max: count - 1 }), { maxLength: 6 }),
     }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(anyNeed, ({ count, needed }) => {
       const { plan } = walk(dropOperations, planOf(count), needs(...needed));
       expect(plan.operations.map(({ id }) => id)).toEqual(needed.toSorted((a, b) => a - b));

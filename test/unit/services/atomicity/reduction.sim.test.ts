@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Experiment } from '../../../../src/services/atomicity/checker/experiment.ts';
 import { shareData } from '../../../../src/services/atomicity/experiments/conflicts.ts';
@@ -86,14 +86,14 @@ async function explore(service: GeneratedService, isExhaustive: boolean) {
 
 test('the reduction finds a race whenever brute force does, with far fewer schedules', async () => {
   const totals = { racy: 0, correct: 0, reduced: 0, all: 0 };
-  const property = fc.asyncProperty(generatedService, async (service) => {
+  const property = fc.property(generatedService, async (service) => {
     const [expected, reduced, all] = [hasRace(service), await explore(service, false), await explore(service, true)];
     expect([reduced.hasRace, all.hasRace]).toEqual([expected, expected]);
     totals[expected ? 'racy' : 'correct']++;
     totals.reduced += reduced.races;
     totals.all += all.races;
   });
-  await fc.assert(property, { numRuns: scaled(2_000), unbiased: true });
+  await fc.assert(property, { numRuns: scaled(2_000), plugins: [fc.unbiased()] });
   expect(Math.min(totals.racy, totals.correct)).toBeGreaterThan(10);
   expect(totals.reduced).toBeLessThan(totals.all / 3);
 });

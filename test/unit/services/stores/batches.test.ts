@@ -15,7 +15,7 @@ test.each([
   expect(sqlRequest(sql, dialect).isBatched).toBe(expected);
 });
 
-test('the statements before one Sync are one transaction', () => {
+test('the statements before one Sync are one transaction', async () => {
   const statement = [serialize.parse({ text: 'delete from a' }), serialize.bind(), serialize.execute()];
   const messages = [
     serialize.startup({ user: 'a' }),
@@ -25,13 +25,13 @@ test('the statements before one Sync are one transaction', () => {
     statement,
     serialize.sync(),
   ];
-  const { calls } = expectSameInPieces(postgresProtocol, [['fromClient', Buffer.concat(messages.flat())]]);
+  const { calls } = await expectSameInPieces(postgresProtocol, [['fromClient', Buffer.concat(messages.flat())]]);
   expect(calls.map(({ isBatched }) => isBatched)).toEqual([true, true, undefined]);
 });
 
-test('a bulk command shows the values of all its executions', () => {
+test('a bulk command shows the values of all its executions', async () => {
   const packet = (sequence: number, hex: string) => encodePacket(sequence, Buffer.from(hex.replaceAll(' ', ''), 'hex'));
-  const { calls } = expectSameInPieces(mysqlProtocol, [
+  const { calls } = await expectSameInPieces(mysqlProtocol, [
     ['fromServer', packet(0, `0a${'00'.repeat(40)}`)],
     ['fromClient', packet(1, '00'.repeat(40))],
     ['fromServer', packet(2, '00 00 00 0200 0000')],

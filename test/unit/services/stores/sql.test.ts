@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { sqlRequest } from '../../../../src/services/stores/sql/statement.ts';
 import type { Dialect } from '../../../../src/services/stores/sql/tokens.ts';
@@ -112,9 +112,9 @@ test.each([
   expect(sqlRequest(`select 1 /*${comment}*/`, 'postgres').source).toBe('app/pay.rb:12');
 });
 
-test('any text has a name', () => {
+test('any text has a name', async () => {
   const word = fc.constantFrom(...`select from in values ( ) [ , ; ' " $$ /* . - 1 a table case end do`.split(' '));
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(word),
       fc.constantFrom<Dialect>('postgres', 'mysql'),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { buildGraph, EdgeList, findComponents, type Graph } from '../../../../../src/checkers/core/graph/graph.ts';
 import { IncrementalOrder } from '../../../../../src/checkers/core/graph/incremental-order.ts';
@@ -31,8 +31,8 @@ function distances(list: readonly Edge[], mask: number): number[][] {
 }
 
 describe('components', () => {
-  it('join exactly the nodes that reach each other, and are numbered in reverse topological order', () => {
-    fc.assert(
+  it('join exactly the nodes that reach each other, and are numbered in reverse topological order', async () => {
+    await fc.assert(
       fc.property(edges, fc.constantFrom(1, 2, 3), (list, mask) => {
         const { of, count, cyclicCount } = findComponents(graphOf(list), mask);
         const far = distances(list, mask);
@@ -57,8 +57,8 @@ describe('components', () => {
 });
 
 describe('paths', () => {
-  it('are shortest, and found whenever one exists', () => {
-    fc.assert(
+  it('are shortest, and found whenever one exists', async () => {
+    await fc.assert(
       fc.property(edges, fc.nat(NODES - 1), fc.nat(NODES - 1), fc.constantFrom(1, 2, 3), (list, from, to, mask) => {
         fc.pre(from !== to);
         const graph = graphOf(list);
@@ -99,9 +99,9 @@ describe('paths', () => {
 });
 
 describe('incremental order', () => {
-  it('rejects exactly the edges that close a cycle, names the edges on it, and keeps a topological order', () => {
+  it('rejects exactly the edges that close a cycle, names the edges on it, and keeps a topological order', async () => {
     const step = fc.oneof(edge, fc.nat(20));
-    fc.assert(
+    await fc.assert(
       fc.property(edges, fc.array(step, { maxLength: 40 }), (drawn, steps) => {
         const fixed = drawn.filter(([from, to]) => from < to).slice(0, 5);
         const graphs = { forward: graphOf(fixed), backward: graphOf(fixed.map(([from, to]) => [to, from, 1])) };

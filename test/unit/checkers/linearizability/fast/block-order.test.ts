@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Blocks, orderBlocks } from '../../../../../src/checkers/linearizability/fast/blocks.ts';
 
@@ -20,8 +20,8 @@ function mustPrecede(a: { first: number }, b: { last: number }): boolean {
   return a.first < b.last;
 }
 
-test('orders blocks as real time demands, or finds two that contradict', () => {
-  fc.assert(
+test('orders blocks as real time demands, or finds two that contradict', async () => {
+  await fc.assert(
     fc.property(blocks, (all) => {
       const result = orderBlocks(
         new Blocks(

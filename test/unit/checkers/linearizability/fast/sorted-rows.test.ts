@@ -1,11 +1,11 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { sortedRows } from '../../../../../src/checkers/linearizability/sorted-rows.ts';
 
 const keys = fc.oneof(fc.nat(20), fc.nat(0x7fff_ffff), fc.constant(0x7fff_ffff));
 
-test('sorts stably, few keys and many', () => {
-  fc.assert(
+test('sorts stably, few keys and many', async () => {
+  await fc.assert(
     fc.property(
       fc.oneof(fc.array(keys, { maxLength: 50 }), fc.array(keys, { minLength: 1_100, maxLength: 1_300 })),
       (items) => {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { IntHeap } from '../../../../../src/checkers/core/int-heap.ts';
 import { BitTree } from '../../../../../src/checkers/linearizability/fast/bit-tree.ts';
@@ -6,8 +6,8 @@ import { CoverageTree, MinimumTree } from '../../../../../src/checkers/lineariza
 
 const BOUND = 1_100;
 
-test('a bit tree finds the neighbours of a position as a sorted list does', () => {
-  fc.assert(
+test('a bit tree finds the neighbours of a position as a sorted list does', async () => {
+  await fc.assert(
     fc.property(
       fc.array(fc.tuple(fc.nat(BOUND - 1), fc.boolean()), { maxLength: 200 }),
       fc.nat(BOUND - 1),
@@ -32,8 +32,8 @@ test('a bit tree finds the neighbours of a position as a sorted list does', () =
   );
 });
 
-test('a heap gives its items in the order of their keys', () => {
-  fc.assert(
+test('a heap gives its items in the order of their keys', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.option(fc.nat(100), { nil: undefined }), { maxLength: 100 }), (steps) => {
       const heap = new IntHeap();
       const kept: number[] = [];
@@ -52,8 +52,8 @@ test('a heap gives its items in the order of their keys', () => {
   );
 });
 
-test('a minimum tree takes a smallest key of a range', () => {
-  fc.assert(
+test('a minimum tree takes a smallest key of a range', async () => {
+  await fc.assert(
     fc.property(
       fc.array(fc.integer({ min: -50, max: 50 }), { minLength: 1, maxLength: 40 }),
       fc.array(fc.tuple(fc.nat(40), fc.nat(40), fc.integer({ min: -50, max: 50 })), { maxLength: 60 }),
@@ -77,8 +77,8 @@ test('a minimum tree takes a smallest key of a range', () => {
   );
 });
 
-test('a coverage tree reports each cell once, when it becomes uncovered', () => {
-  fc.assert(
+test('a coverage tree reports each cell once, when it becomes uncovered', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.tuple(fc.nat(30), fc.nat(30)), { maxLength: 30 }), (pairs) => {
       const intervals = pairs.map(([a, b]) => [Math.min(a, b), Math.max(a, b) + 1] as const);
       const counts = Array.from(

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Call } from '../../../../../src/checkers/linearizability/spec.ts';
 import { specNames, specOf } from '../../../../../src/checkers/linearizability/specs/catalog.ts';
@@ -33,8 +33,8 @@ describe.each(specNames.map(specOf).filter(({ monotone }) => monotone !== undefi
   const { states, updates, reads } = parts[spec.name]!;
   const { leadsTo, resets } = spec.monotone!;
 
-  test('a state that rules out a read keeps doing so until an update resets it', () => {
-    fc.assert(
+  test('a state that rules out a read keeps doing so until an update resets it', async () => {
+    await fc.assert(
       fc.property(states, updates, reads, (state, update, read) => {
         const next = spec.step(state, update as Call);
         expect(next).toHaveLength(1);

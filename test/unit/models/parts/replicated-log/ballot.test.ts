@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { ballotAbove, NO_BALLOT } from '../../../../../src/models/parts/replicated-log/messages.ts';
 
@@ -6,13 +6,13 @@ const replica = fc.integer({ min: 0, max: 63 });
 const ballot = fc.integer({ min: NO_BALLOT, max: 1_000_000 });
 
 describe('ballotAbove', () => {
-  test('is above the ballot seen', () => {
-    fc.assert(fc.property(ballot, replica, (seen, number) => ballotAbove(seen, number) > seen));
+  test('is above the ballot seen', async () => {
+    await fc.assert(fc.property(ballot, replica, (seen, number) => ballotAbove(seen, number) > seen));
   });
 
-  test('is never the same for two replicas, whatever each has seen', () => {
+  test('is never the same for two replicas, whatever each has seen', async () => {
     const twoReplicas = fc.uniqueArray(replica, { minLength: 2, maxLength: 2 });
-    fc.assert(
+    await fc.assert(
       fc.property(twoReplicas, ballot, ballot, ([one = 0, other = 0], seenByOne, seenByOther) => {
         expect(ballotAbove(seenByOne, one)).not.toBe(ballotAbove(seenByOther, other));
       }),

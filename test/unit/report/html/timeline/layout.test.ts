@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { packRows, ticksOf } from '../../../../../src/report/html/timeline/layout.ts';
 
@@ -42,8 +42,8 @@ const interval = fc
   .tuple(fc.nat(50), fc.integer({ min: 1, max: 20 }))
   .map(([left, length]) => ({ left, right: left + length }));
 
-test('no interval covers another in its row, and there are no more rows than intervals at one time', () => {
-  fc.assert(
+test('no interval covers another in its row, and there are no more rows than intervals at one time', async () => {
+  await fc.assert(
     fc.property(fc.array(interval, { maxLength: 12 }), (intervals) => {
       const rows = packRows(intervals);
       intervals.forEach((a, i) =>

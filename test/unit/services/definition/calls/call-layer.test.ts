@@ -117,8 +117,8 @@ test.each([
   ['an upgrade', httpProtocol, ['GET / HTTP/1.1\n\n', 'HTTP/1.1 101 Switching Protocols\n\nH', 'G']],
   ['TLS to Redis', redisProtocol, ['\x16\x03']],
   ['TLS to PostgreSQL', postgresProtocol, ['\0\0\0\x08\x04\xd2\x16\x2f', 'S', '\x16\x03']],
-])('%s passes as unknown traffic', (_, protocol, turns) => {
-  expect(expectSameInPieces(protocol, dialogue(...turns)).layer.opaqueHosts).toEqual(['db']);
+])('%s passes as unknown traffic', async (_, protocol, turns) => {
+  expect((await expectSameInPieces(protocol, dialogue(...turns))).layer.opaqueHosts).toEqual(['db']);
 });
 
 describe('HTTP', () => {
@@ -129,8 +129,8 @@ describe('HTTP', () => {
     'HTTP/1.1 204 No Content\n\n',
   ];
 
-  test('finds the end of each kind of message', () => {
-    const { lines, calls } = expectSameInPieces(
+  test('finds the end of each kind of message', async () => {
+    const { lines, calls } = await expectSameInPieces(
       httpProtocol,
       dialogue(
         ...UPLOAD,
@@ -165,9 +165,9 @@ describe('HTTP', () => {
 });
 
 describe('Redis', () => {
-  test('describes transactions, scripts and blocking commands', () => {
+  test('describes transactions, scripts and blocking commands', async () => {
     const commands = 'WATCH a:1\nMULTI\nINCR a:1\nEXEC\nEVALSHA f00 1 b:2 c\nBLPOP d 0\nXREAD STREAMS e 0\nPING\n';
-    const { calls } = expectSameInPieces(redisProtocol, dialogue(commands));
+    const { calls } = await expectSameInPieces(redisProtocol, dialogue(commands));
     expect(calls.map(({ name, kind, writes, transaction = 0 }) => [name, kind, transaction, ...writes])).toEqual([
       ['WATCH a:*', 'read', 0],
       ['MULTI', 'begin', 1],
@@ -182,8 +182,8 @@ describe('Redis', () => {
 
   test.each(['KEYS seat:*', 'SCAN 0 MATCH seat:*', 'SORT_RO names GET seat:*'])(
     '%s depends on a write to any key that may match',
-    (command) => {
-      const { calls } = expectSameInPieces(redisProtocol, dialogue(`${command}\nSET seat:ann 1\n`));
+    async (command) => {
+      const { calls } = await expectSameInPieces(redisProtocol, dialogue(`${command}\nSET seat:ann 1\n`));
       const [read, write] = calls.map((call) => ({
         ...call,
         turn: 0,
@@ -195,19 +195,22 @@ describe('Redis', () => {
     },
   );
 
-  test.each(['XGROUP CREATE a g 0', 'HIMPORT SET a fields 1', 'BLESS SET a NO-EVICT'])('%s is a write', (command) => {
-    const { calls } = expectSameInPieces(redisProtocol, dialogue(`${command}\n`));
-    expect(calls).toMatchObject([{ kind: 'write', writes: ['a'] }]);
-  });
+  test.each(['XGROUP CREATE a g 0', 'HIMPORT SET a fields 1', 'BLESS SET a NO-EVICT'])(
+    '%s is a write',
+    async (command) => {
+      const { calls } = await expectSameInPieces(redisProtocol, dialogue(`${command}\n`));
+      expect(calls).toMatchObject([{ kind: 'write', writes: ['a'] }]);
+    },
+  );
 
-  test.each(['*', '>'])('messages of pub/sub with the type %s are no replies', (type) => {
+  test.each(['*', '>'])('messages of pub/sub with the type %s are no replies', async (type) => {
     const events = ['subscribe a 1', 'subscribe b 2', 'message a 7', 'unsubscribe a 1', 'unsubscribe b 0'];
     const pushes = events.map((event) => `${type}3\n+${event.replaceAll(' ', '\n+')}\n`).join('');
     const traffic = dialogue(
       'SUBSCRIBE a b\nUNSUBSCRIBE\nCLIENT REPLY SKIP\nPING\nKEYS *\n',
       `${pushes}*1\n+message\n`,
     );
-    expect(expectSameInPieces(redisProtocol, traffic).calls.map(({ reply }) => reply?.text)).toEqual([
+    expect((await expectSameInPieces(redisProtocol, traffic)).calls.map(({ reply }) => reply?.text)).toEqual([
       '[subscribe, b, 2]',
       '[unsubscribe, b, 0]',
       'no reply',

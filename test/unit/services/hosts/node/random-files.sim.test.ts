@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { differencesOf } from '../../../../helpers/both-ways.ts';
 import { scaled } from '../../../../helpers/scale.ts';
@@ -84,5 +84,5 @@ const call = fc.oneof(
 
 test.runIf(process.platform === 'linux')('random programs of file calls behave as in the real Node', async () => {
   const program = fc.array(fc.tuple(one('blocking', 'callback', 'promise'), call), { maxLength: 30, size: 'max' });
-  expect(await differencesOf(PROGRAM, fc.sample(program, scaled(2000)))).toEqual([]);
+  expect(await differencesOf(PROGRAM, await fc.sample(program, { numRuns: scaled(2000) }))).toEqual([]);
 });

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { differencesOf } from '../../../../helpers/both-ways.ts';
 import { scaled } from '../../../../helpers/scale.ts';
@@ -47,6 +47,6 @@ const PROGRAMS: Readonly<Record<string, fc.Arbitrary<object>>> = {
 };
 
 test.for(Object.entries(PROGRAMS))('random programs of %s calls behave as in Node', async ([kind, arbitrary]) => {
-  const programs = fc.sample(arbitrary, scaled(600)).map((program) => ({ kind, ...program }));
+  const programs = (await fc.sample(arbitrary, { numRuns: scaled(600) })).map((program) => ({ kind, ...program }));
   expect((await differencesOf(PROGRAM, programs)).slice(0, 3)).toEqual([]);
 });

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { differencesOf } from '../../../../helpers/both-ways.ts';
 import { scaled } from '../../../../helpers/scale.ts';
@@ -45,5 +45,5 @@ test.each([
 ])('random programs around %s run in the order of the real Node', async (turn, names) => {
   const group = fc.array(fc.tuple(fc.constantFrom(...COMMON, ...names), fc.nat(3)), { maxLength: 5 });
   const program = fc.tuple(fc.constant(turn), fc.array(group, { minLength: 2, maxLength: 8 }));
-  expect(await differencesOf(PROGRAM, fc.sample(program, scaled(1000)))).toEqual([]);
+  expect(await differencesOf(PROGRAM, await fc.sample(program, { numRuns: scaled(1000) }))).toEqual([]);
 });
