@@ -40,9 +40,7 @@ function replayCommand(test: Readonly<RunnerTestCase>, message: string): string 
     CAPCHECK_PROPERTY_SEED: isProperty ? propertySeed : process.env['CAPCHECK_PROPERTY_SEED'],
     CAPCHECK_SEED: test.meta.seed,
   }).flatMap(([name, value]) => (value === undefined ? [] : [`${name}=${value}`]));
-  const names = [test.name];
-  for (let { suite } = test; suite !== undefined; { suite } = suite) names.unshift(suite.name);
-  const pattern = `^${names.join(' ').replaceAll(/[$()*+.?[\\\]^{|}]/g, String.raw`\$&`)}$`;
+  const pattern = `^${test.fullTestName.replaceAll(/[$()*+.?[\\\]^{|}]/g, String.raw`\$&`)}$`;
   const { projectName, name: path } = test.file;
   const project = projectName ? [`--project ${projectName}`] : [];
   return [...variables, 'npx vitest run', ...project, shellWord(path), '-t', shellWord(pattern)].join(' ');

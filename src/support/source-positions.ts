@@ -31,14 +31,10 @@ export function framesOf(stack: string): readonly Frame[] {
   });
 }
 
-/**
- * Follows the source map of a built file, since Node does so only with `--enable-source-maps`.
- *
- * @param mapUrl the script's `sourceMappingURL`, if known. Default: the map beside the file.
- */
-export function originOf({ file: place, line, column }: Position, mapUrl = ''): Position {
+/** Follows the source map beside a built file, since Node does so only with `--enable-source-maps`. */
+export function originOf({ file: place, line, column }: Position): Position {
   const file = pathOf(place);
-  const entry = sourceMapOf(mapUrl.startsWith('data:') ? mapUrl : `${file}.map`)?.findEntry(line - 1, column - 1);
+  const entry = sourceMapOf(`${file}.map`)?.findEntry(line - 1, column - 1);
   if (entry === undefined || !('originalSource' in entry)) return { file, line, column };
   const { resolve } = process.getBuiltinModule('node:path');
   const source = resolve(file, '..', pathOf(entry.originalSource));
@@ -63,13 +59,12 @@ export function mapStackTraces(): void {
 
 const sourceMapOf = memoized((place: string): SourceMap | undefined => {
   const { existsSync, readFileSync } = process.getBuiltinModule('node:fs');
-  const isInline = place.startsWith('data:');
-  if (!isInline && !existsSync(place)) return undefined;
-  const bytes = isInline ? Buffer.from(place.slice(place.indexOf(',') + 1), 'base64') : readFileSync(place);
-  return new (process.getBuiltinModule('node:module').SourceMap)(JSON.parse(bytes.toString()));
+  if (!existsSync(place)) return undefined;
+  return new (process.getBuiltinModule('node:module').SourceMap)(JSON.parse(readFileSync(place, 'utf8')));
 });
 
-function pathOf(place: string): string {
+/** The path of a file URL. Any other text is returned as it is. */
+export function pathOf(place: string): string {
   return place.startsWith('file:') ? process.getBuiltinModule('node:url').fileURLToPath(place) : place;
 }
 

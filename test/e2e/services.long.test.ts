@@ -3,7 +3,7 @@ import { copyFileSync, readFileSync, symlinkSync, mkdirSync, writeFileSync } fro
 import { join, resolve } from 'node:path';
 import { WebSocket } from 'undici';
 import { expect, test } from 'vitest';
-import type { JsonTestResults } from 'vitest/reporters';
+import type { JsonTestResults } from 'vitest/node';
 import type { CaseFile } from '../../src/search/cases/case-file.ts';
 import { type Finished, runBuiltCli, withoutProgress } from '../helpers/run-built-cli.ts';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';

@@ -1,7 +1,8 @@
 // Asks V8 where a function is defined, and which functions have run.
 import { type Debugger, type Profiler, type Runtime, Session } from 'node:inspector';
+import { runInThisContext } from 'node:vm';
 import { memoized } from '../../support/memoized.ts';
-import { isInModel, originOf, type SourceLine } from '../../support/source-positions.ts';
+import { framesOf, isInModel, originOf, pathOf, type SourceLine } from '../../support/source-positions.ts';
 import { functionAt, type SourceFunction } from './source-code.ts';
 
 const connect = memoized((): Session => {
@@ -31,9 +32,12 @@ function withDebugger<Result>(action: () => Result): Result {
   }
 }
 
+/** Makes an error at the location, since stack traces are the only place where every loader applies its source maps. */
 function lineOf({ scriptId, lineNumber, columnNumber = 0 }: Debugger.Location): SourceLine {
-  const { url, sourceMapURL } = scripts.get(scriptId) ?? withDebugger(() => scripts.get(scriptId)!);
-  return originOf({ file: url, line: lineNumber + 1, column: columnNumber + 1 }, sourceMapURL);
+  const { url } = scripts.get(scriptId) ?? withDebugger(() => scripts.get(scriptId)!);
+  const position = { filename: pathOf(url), lineOffset: lineNumber, columnOffset: columnNumber };
+  const [frame] = framesOf(runInThisContext('new Error().stack', position) as string);
+  return frame === undefined ? { file: url, line: lineNumber + 1 } : originOf(frame);
 }
 
 /** The inspector reaches only values that an expression can name. */
@@ -82,9 +86,10 @@ function countsOf(period: readonly Profiler.ScriptCoverage[]): CallCounts {
     const starts = [0, ...[...scriptSource.matchAll(/\n/g)].map(({ index }) => index + 1)];
     for (const { ranges, functionName } of functions) {
       const { startOffset, count } = ranges[0]!;
+      if (count === 0) continue;
       const lineNumber = starts.findLastIndex((start) => start <= startOffset);
       const line = lineOf({ scriptId, lineNumber, columnNumber: startOffset - starts[lineNumber]! });
-      const found = count > 0 && isInModel(line) ? functionAt(line, functionName) : undefined;
+      const found = isInModel(line) ? functionAt(line, functionName) : undefined;
       // A callback adds nothing to the count of its function, which is listed first.
       if (found !== undefined && !counts.has(found)) counts.set(found, count);
     }

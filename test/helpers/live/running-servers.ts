@@ -135,7 +135,7 @@ export async function startRedis(folder: string): Promise<RunningServer> {
         observer.info('keyspace'),
         observer.get('count'),
         observer.call('ACL', 'LIST'),
-        observer.config('GET', '*').then((words) => (words as string[]).toSorted()),
+        observer.config('GET', '*').then((words) => words.toSorted()),
       ]),
   };
 }

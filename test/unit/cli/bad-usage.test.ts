@@ -73,7 +73,7 @@ describe('an invalid command line exits with 254 and one sentence', () => {
     [['merge', 'a'], 'missing output directory, such as --out merged.'],
     [['merge', 'no.jsonl', '--out', 'whole'], 'no.jsonl: file not found.'],
     [['replay'], "missing required argument 'case|system'."],
-    [['replay', 'a', 'b'], "too many arguments for 'replay'. Expected 1 argument but got 2."],
+    [['replay', 'a', 'b'], "too many arguments for 'replay'. Expected 1 argument but got 2: a, b."],
     [['replay', 'dynamo'], 'replaying dynamo requires a seed, as in: capcheck replay dynamo --seed 1.'],
     [
       ['replay', 'dynamo', '--seed', '1', '--json', '--verbose'],

@@ -33,7 +33,7 @@ function sendMarkers() {
     replica = {
       leadership: { epoch: 1 },
       log: records,
-      append: (record: never) => records.push(record),
+      append: (record: (typeof records)[number]) => records.push(record),
       *awaitCommit() {
         yield* host.sleep(1);
         return isReplicating;

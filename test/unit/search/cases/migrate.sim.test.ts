@@ -250,7 +250,10 @@ test('a journal is resumed by the code that wrote it, and set aside by other cod
   const path = join(folder, 'journal.jsonl');
   cpSync(stored('1.3.0/journal.jsonl'), path);
   const before = textOf(path);
-  const { codeVersion, signature } = JSON.parse(before.split('\n')[0]!) as { codeVersion: string; signature: never };
+  const { codeVersion, signature } = JSON.parse(before.split('\n')[0]!) as {
+    codeVersion: string;
+    signature: ConstructorParameters<typeof ShrinkJournal>[2];
+  };
   const { plan } = readCaseFile(stored('1.3.0/report/cases/register-ambush-39.json'));
   expect(new ShrinkJournal(path, plan, signature, codeVersion).failures.size).toBe(4);
   expect(new ShrinkJournal(path, plan, signature, '2.0.0').failures.size).toBe(0);

@@ -3,6 +3,7 @@ import { currentProcess, type ProcessContext } from '../process/context.ts';
 import { defineLazily, variable } from './patch.ts';
 import { SimulatedDate } from './time.ts';
 
+/** Only those that the real process has: `EventSource` needs a flag. */
 const CLASSES = [
   'Headers',
   'Request',
@@ -12,7 +13,7 @@ const CLASSES = [
   'MessageEvent',
   'CloseEvent',
   'EventSource',
-];
+].filter((name) => name in globalThis);
 
 type Undici = Readonly<Record<string, (...args: unknown[]) => unknown>>;
 

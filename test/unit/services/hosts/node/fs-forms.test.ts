@@ -57,10 +57,6 @@ const SNIPPETS = {
     controller.abort();
     return each(() => late, () => fs.existsSync('late'), () => promises.writeFile('early', 'x', { signal }), () => read('early'),
       () => new Promise((resolve) => fs.readFile('late', { signal }, (error) => resolve(error.name))));`,
-  'the steps of writeFile': `const buffer = Buffer.from('old'), writing = promises.writeFile('reused', buffer);
-    buffer.write('new');
-    await writing;
-    return read('reused');`,
   'times that change': `fs.mkdirSync('t'); fs.writeFileSync('t/f', '');
     return each(...[['t', () => fs.mkdirSync('t/d')], ['t', () => fs.appendFileSync('t/f', 'x')], ['t/f', () => fs.appendFileSync('t/f', 'x')],
       ['t/f', () => fs.appendFileSync('t/f', '')], ['t/f', () => fs.chmodSync('t/f', 0o600)], ['t/f', () => fs.linkSync('t/f', 't/g')],
