@@ -61,9 +61,9 @@ test('threads that spin, and processes that wait for signals and locks', async (
 });
 
 test.for(['test_posix', 'test_epoll', 'test_time'])("CPython's %s", async (name, { skip }) => {
-  const hasTests = spawnSync('python3', ['-c', 'import test.test_epoll']).status === 0;
-  skip(!hasTests, 'needs a Python with its tests');
+  const hasTests = spawnSync('/usr/bin/python3', ['-c', 'import test.test_epoll']).status === 0;
+  skip(!hasTests, "needs the system's Python with its tests");
   const options = { tests: /./, isFresh: false };
-  const { failures, stale } = await compareModule(`cpython/${name}`, cpython.open(name, undefined), options);
+  const { failures, stale } = await compareModule(`cpython/${name}`, cpython.open(name, '/usr'), options);
   expect([...failures.filter(({ reason }) => reason === undefined), ...stale]).toEqual([]);
 });
