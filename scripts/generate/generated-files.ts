@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
-import { compileFromFile } from 'json-schema-to-typescript';
+import { compile, type JSONSchema } from 'json-schema-to-typescript';
 import { format, resolveConfig } from 'prettier';
 import { formatMeasurements } from '../../bench/real-software/tables.ts';
 import { checkProperty, PROPERTIES } from '../../src/checkers/core/claims/properties.ts';
@@ -43,9 +43,12 @@ export function locationOf(path: string): URL {
 }
 
 /** The TypeScript source of types, generated from their JSON schema. An open object may have fields beside its own. */
-function generateTypes(schema: string, isOpen: boolean): Promise<string> {
+async function generateTypes(schema: string, isOpen: boolean): Promise<string> {
   const path = `histories/schema/${schema}.schema.json`;
-  return compileFromFile(fileURLToPath(locationOf(path)), {
+  // A discriminator only guides the validator. It would repeat each member's tag in the type.
+  const { discriminator: _, ...source } = JSON.parse(await readFile(locationOf(path), 'utf8')) as JSONSchema;
+  return compile(source, schema, {
+    cwd: fileURLToPath(locationOf('histories/schema/')),
     bannerComment: `// Generated from ${path} by \`npm run schema\`. Do not edit.`,
     style: { printWidth: 120, singleQuote: true, trailingComma: 'all' },
     additionalProperties: isOpen,

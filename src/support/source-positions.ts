@@ -33,11 +33,11 @@ export function framesOf(stack: string): readonly Frame[] {
 
 /** Follows the source map beside a built file, since Node does so only with `--enable-source-maps`. */
 export function originOf({ file: place, line, column }: Position): Position {
-  const file = pathOf(place);
+  const file = localPath(place);
   const entry = sourceMapOf(`${file}.map`)?.findEntry(line - 1, column - 1);
   if (entry === undefined || !('originalSource' in entry)) return { file, line, column };
   const { resolve } = process.getBuiltinModule('node:path');
-  const source = resolve(file, '..', pathOf(entry.originalSource));
+  const source = resolve(file, '..', localPath(entry.originalSource));
   return { file: source, line: entry.originalLine + 1, column: entry.originalColumn + 1 };
 }
 
@@ -64,7 +64,7 @@ const sourceMapOf = memoized((place: string): SourceMap | undefined => {
 });
 
 /** The path of a file URL. Any other text is returned as it is. */
-export function pathOf(place: string): string {
+export function localPath(place: string): string {
   return place.startsWith('file:') ? process.getBuiltinModule('node:url').fileURLToPath(place) : place;
 }
 
@@ -84,7 +84,7 @@ export function placeText({ file, line }: SourceLine): string {
     return path.startsWith(`..${sep}`) ? undefined : join(prefix, path);
   };
   try {
-    return `${below('.') ?? below(pathOf(packageFile('src').href), 'capcheck/src') ?? file}:${line}`;
+    return `${below('.') ?? below(localPath(packageFile('src').href), 'capcheck/src') ?? file}:${line}`;
   } catch {
     // The working directory was deleted. Fall back to the absolute path rather than failing the run.
     return `${file}:${line}`;

@@ -2,7 +2,7 @@
 import { type Debugger, type Profiler, type Runtime, Session } from 'node:inspector';
 import { runInThisContext } from 'node:vm';
 import { memoized } from '../../support/memoized.ts';
-import { framesOf, isInModel, originOf, pathOf, type SourceLine } from '../../support/source-positions.ts';
+import { framesOf, isInModel, originOf, localPath, type SourceLine } from '../../support/source-positions.ts';
 import { functionAt, type SourceFunction } from './source-code.ts';
 
 const connect = memoized((): Session => {
@@ -35,7 +35,7 @@ function withDebugger<Result>(action: () => Result): Result {
 /** Makes an error at the location, since stack traces are the only place where every loader applies its source maps. */
 function lineOf({ scriptId, lineNumber, columnNumber = 0 }: Debugger.Location): SourceLine {
   const { url } = scripts.get(scriptId) ?? withDebugger(() => scripts.get(scriptId)!);
-  const position = { filename: pathOf(url), lineOffset: lineNumber, columnOffset: columnNumber };
+  const position = { filename: localPath(url), lineOffset: lineNumber, columnOffset: columnNumber };
   const [frame] = framesOf(runInThisContext('new Error().stack', position) as string);
   return frame === undefined ? { file: url, line: lineNumber + 1 } : originOf(frame);
 }
