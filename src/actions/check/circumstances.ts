@@ -1,5 +1,5 @@
 import { statSync } from 'node:fs';
-import { labelFindings } from '../../checkers/core/claims/labels.ts';
+import { labelFindings, mapParts } from '../../checkers/core/claims/labels.ts';
 import { shownKind } from '../../checkers/core/implicit-guarantees.ts';
 import type { Anomaly, Violated } from '../../checkers/core/verdict.ts';
 import { type FaultInterval, faultIntervals } from '../../history/fault-intervals.ts';
@@ -49,6 +49,12 @@ export async function explainFindings(
 ): Promise<ExplainedFindings> {
   const anomalies = unlabelled.flatMap(({ verdict }) => (verdict.verdict === 'violated' ? verdict.anomalies : []));
   const cited = anomalies.flatMap(({ operations, occurrences = [] }) => [...operations, ...occurrences]);
+  // A proof may also name operations that are not part of its evidence.
+  for (const { verdict } of unlabelled)
+    mapParts(verdict, (part) => {
+      if (part.kind === 'operation') cited.push(part.index);
+      return part;
+    });
   const found =
     recent?.find(cited) ??
     (cited.length > 0 && statSync(file).isFile() ? await findOperations(file, read, cited) : undefined);

@@ -118,7 +118,7 @@ function checkRefunds(
       return findings.add('refund-without-charge', () =>
         cause !== undefined && list !== undefined
           ? sentence`${refunded}, but ${list}, which began later, does not list that charge.`
-          : sentence`${refunded}, but no such charge to ${cite.value({ account, currency })} can have happened by then.`,
+          : sentence`${refunded}, but no such charge, with the same account and currency, can have happened by then.`,
       );
     total += amountOf(attempt);
     causes = causes.filter((one) => amountOf(one) >= total);

@@ -75,11 +75,11 @@ function checkThrottled(history: History, { clockErrorPercent }: Clocks): Verdic
         .map((put) => ({ ...put, maxTokens: put.maxTokens - put.throttled }));
       for (const { write } of belowLimit(charged, ceiling))
         if (suspects.some((suspect) => suspect.write === write))
-          findings.add(
-            'throttled-below-capacity',
-            () =>
-              sentence`${write} was throttled, although ${region ?? sentence`the table`} stayed below its capacity of ${cite.count(writesPerSecond, 'write')} per second throughout, and the partition below its limit.`,
-          );
+          findings.add('throttled-below-capacity', () => {
+            const recent = charged.filter((put) => put.write !== write && isJustBefore(put.write, write));
+            const text = sentence`${write} was throttled, although ${region ?? sentence`the table`} stayed below its capacity of ${cite.count(writesPerSecond, 'write')} per second throughout, and the partition below its limit.`;
+            return withEvidence(text, ...recent.map((put) => put.write));
+          });
     }
   return findings.verdict(exercised);
 }
@@ -142,6 +142,11 @@ function readPut(write: Invocation): Put {
   const isAdmitted = outcome === 'ok';
   const lateTokens = outcome === 'fail' ? 0 : maxTokens - throttled - Number(isAdmitted);
   return { write, key, start, end, isAdmitted, maxTokens, lateTokens, throttled };
+}
+
+/** Whether a write may have used tokens that another one lacked. A bucket refills within a second. */
+function isJustBefore({ invoke, completion }: Invocation, throttled: Invocation): boolean {
+  return invoke.index < throttled.completion!.index && (completion?.time ?? Infinity) > throttled.invoke.time - 1e9;
 }
 
 function isThrottled({ completion }: Invocation): boolean {

@@ -39,7 +39,7 @@ export function breakerContract(threshold: OutageThreshold): Guarantee {
 }
 
 type Limits = OutageThreshold & Readonly<Record<'minCalls' | 'sleepMicros' | 'callsAtOnce', number>>;
-type Report = (kind: keyof typeof REASONS, event: CallEvent) => void;
+type Report = (kind: keyof typeof REASONS, event: CallEvent, failure?: CallEvent) => void;
 
 const REASONS = {
   'admitted-while-open': sentence`the breaker should have been open`,
@@ -63,12 +63,11 @@ function check(history: History, threshold: OutageThreshold): Verdict {
       sleepMicros: plannedSetting(history, 'sleepMicros'),
       callsAtOnce: plannedSetting(history, 'callsAtOnce'),
     };
-    const report: Report = (kind, { call, what, line }) =>
-      findings.add(
-        kind,
-        () =>
-          sentence`Call ${call} from ${cite.node(caller)} to ${dependency} was ${what}${cite.entries(line)}, although ${REASONS[kind]}.`,
-      );
+    const report: Report = (kind, { call, what, line }, failure) =>
+      findings.add(kind, () => {
+        const since = failure ? sentence` after call ${failure.call} failed${cite.entries(failure.line)}` : sentence``;
+        return sentence`Call ${call} from ${cite.node(caller)} to ${dependency} was ${what}${cite.entries(line)}, although ${REASONS[kind]}${since}.`;
+      });
     for (const event of events) {
       if (event.what === 'rejected') exercised.rejected++;
       if (event.what === 'sent') exercised.calls++;
@@ -113,18 +112,18 @@ function checkHealthy(events: readonly CallEvent[], from: number, limits: Limits
  * succeeds, or `events.length` if none does.
  */
 function checkOutage(events: readonly CallEvent[], start: number, limits: Limits, report: Report): number {
-  let failedAt = events[start]?.at ?? 0;
+  let failure = events[start]!;
   let probe: number | undefined;
   for (let i = start + 1; i < events.length; i++) {
     const event = events[i]!;
     const { call, what, at, pending } = event;
-    const isDue = probe === undefined && at - failedAt >= limits.sleepMicros;
+    const isDue = probe === undefined && at - failure.at >= limits.sleepMicros;
     if (what === 'sent' && isDue) probe = call;
-    else if (what === 'sent') report(probe === undefined ? 'admitted-while-open' : 'second-probe', event);
-    else if (what === 'rejected' && isDue && pending < limits.callsAtOnce) report('stuck-open', event);
+    else if (what === 'sent') report(probe === undefined ? 'admitted-while-open' : 'second-probe', event, failure);
+    else if (what === 'rejected' && isDue && pending < limits.callsAtOnce) report('stuck-open', event, failure);
     else if (what === 'answered' && call === probe) return i;
     else if ((what === 'unanswered' && call === probe) || (what === 'rejected' && isDue))
-      [failedAt, probe] = [at, undefined];
+      [failure, probe] = [event, undefined];
   }
   return events.length;
 }

@@ -12,6 +12,7 @@ import { loadFailureCase } from '../../../../../src/actions/run/load-failure.ts'
 import { withoutFault, withoutOperation } from '../../../../../src/search/explain/explain-plan.ts';
 import { explanationPath } from '../../../../../src/search/explain/explanation.ts';
 import { violationsOf } from '../../../../../src/search/plans/run-result.ts';
+import { withoutEachCondition } from '../../../../../src/search/shrink/conditions.ts';
 import { probe, evidenceOf } from '../../../../../src/search/shrink/probe.ts';
 import { findAnomaly } from '../../../../../src/search/shrink/signature.ts';
 import { ALL_SYSTEMS, readCase, simulatePlan, systemNamed } from '../../../../helpers/bundled.ts';
@@ -191,7 +192,9 @@ describe.each(GOLDEN.filter((_, index) => index % STRIDE === 0))('the page of %s
     const reported = everyMatch(story, /href="#fault-(\d+)"/g).map(Number);
     const ids = faultIntervals(run.history).flatMap(({ number, id }) => (reported.includes(number) ? [id] : []));
     expect(new Set(ids)).toEqual(new Set(needed.map(({ id }) => id)));
-    const conditions = (explanation?.conditions ?? []).filter(({ isNecessary }) => isNecessary);
+    const conditions = explanation?.conditions.filter(({ isNecessary }) => isNecessary) ?? shrunk?.conditions ?? [];
+    for (const { name, plan: without } of withoutEachCondition(system!, plan))
+      if (conditions.some((condition) => condition.name === name)) expect(await shows(without), name).toBe(false);
     expect(causesIn(headline)).toEqual(
       new Set([...needed.map(({ kind }) => nounsOfFault(kind)[0]), ...conditions.map(({ name }) => name)]),
     );
