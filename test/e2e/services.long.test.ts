@@ -156,9 +156,9 @@ function runInVitest(cwd: string, lines: readonly string[]): readonly (readonly 
   symlinkSync(resolve('node_modules/vitest'), join(cwd, 'node_modules/vitest'));
   const source = [`import { simulate, testFile } from '${resolve('dist/api/vitest.js')}';`, ...lines].join('\n');
   writeFileSync(join(cwd, 'ids.test.mjs'), source);
-  const vitest = [resolve('node_modules/vitest/vitest.mjs'), 'run', '--reporter=json'];
-  const { stdout } = spawnSync(process.execPath, vitest, { cwd, encoding: 'utf8' });
-  const { testResults } = JSON.parse(stdout) as JsonTestResults;
+  const vitest = [resolve('node_modules/vitest/vitest.mjs'), 'run', '--reporter=json', '--outputFile=report.json'];
+  spawnSync(process.execPath, vitest, { cwd, encoding: 'utf8' });
+  const { testResults } = JSON.parse(readFileSync(join(cwd, 'report.json'), 'utf8')) as JsonTestResults;
   return testResults[0]!.assertionResults.map(({ status, failureMessages }) => [status, failureMessages?.[0]]);
 }
 

@@ -34,7 +34,7 @@ export const CADENCE: readonly Bug[] = [
     bug: 'a timed-out look-up of a charge counts as not paid',
     set: 'recovery',
     file: 'cadence/servers/worker.ts',
-    right: 'isPaid === undefined ? undefined : ',
+    right: 'if (isPaid !== undefined) ',
     wrong: '',
   },
 ];
