@@ -76,11 +76,11 @@ export const KNOWN_QUEUES: readonly JobQueue[] = [
     bookkeeping: [
       /\.(version|instance|warning|bam|queue_stats)\b|__pgboss__/,
       /^SELECT (?!.*\.job(_common)?\b)|^UPDATE \S+\.queue /,
-      /^BEGIN; SET LOCAL .*advisory_xact_lock|^WITH (due|locked_parents) AS/,
+      /^BEGIN; SET LOCAL .*advisory_xact_lock|^WITH (due|locked_parents|cleared) AS/,
       /SET heartbeat_on =/,
       /SET completed_on = \S+ state = \?, output =|deleted_jobs AS/,
     ],
-    polledName: /^WITH next AS .*?name = '([^'…]+)'/i,
+    polledName: /^WITH next AS .*?name = E?'([^'…]+)'/i,
   },
   {
     name: 'graphile-worker',
