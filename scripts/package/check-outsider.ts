@@ -45,7 +45,7 @@ export const systems = [
   'tsconfig.json': JSON.stringify({
     compilerOptions: {
       module: 'nodenext',
-      target: 'es2023',
+      target: 'es2025',
       strict: true,
       exactOptionalPropertyTypes: true,
       noEmit: true,
