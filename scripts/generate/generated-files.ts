@@ -45,8 +45,9 @@ export function locationOf(path: string): URL {
 /** The TypeScript source of types, generated from their JSON schema. An open object may have fields beside its own. */
 async function generateTypes(schema: string, isOpen: boolean): Promise<string> {
   const path = `histories/schema/${schema}.schema.json`;
-  // A discriminator only guides the validator. It would repeat each member's tag in the type.
-  const { discriminator: _, ...source } = JSON.parse(await readFile(locationOf(path), 'utf8')) as JSONSchema;
+  const source = JSON.parse(await readFile(locationOf(path), 'utf8')) as JSONSchema;
+  // A union requires its tag only for the validator's sake. The type would repeat it for each member.
+  if (source.oneOf !== undefined) delete source.required;
   return compile(source, schema, {
     cwd: fileURLToPath(locationOf('histories/schema/')),
     bannerComment: `// Generated from ${path} by \`npm run schema\`. Do not edit.`,

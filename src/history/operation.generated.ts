@@ -3,19 +3,7 @@
 /**
  * One line of a history: an event in the life of a client operation, a fault, or an observation. Fields and meanings are Jepsen's.
  */
-export type Operation =
-  | (Invoke & {
-      type: 'invoke';
-    })
-  | (Ok & {
-      type: 'ok';
-    })
-  | (Fail & {
-      type: 'fail';
-    })
-  | (Info & {
-      type: 'info';
-    });
+export type Operation = Invoke | Ok | Fail | Info;
 /**
  * Position in the history, dense from 0.
  */
