@@ -4,6 +4,9 @@ import { entryFile } from '../support/package-files.ts';
 import { onSlowStep } from '../support/slow-steps.ts';
 import { mapStackTraces } from '../support/source-positions.ts';
 
+/** The time that an interrupted process has to end by itself, after its last output. */
+const EXIT_MILLIS = 2_000;
+
 mapStackTraces();
 
 const argv = process.argv.slice(2);
@@ -14,3 +17,7 @@ await guardExitCode(terminal, argv, async () => {
   const { runCli } = await import('./run-cli.ts');
   return runCli(argv, terminal, entryFile('models/index'));
 });
+
+// The thread of an abandoned run may be blocked on a program that hangs, and would keep this process from ending.
+if (terminal.signal.aborted) setTimeout(() => process.kill(process.pid, 'SIGINT'), EXIT_MILLIS).unref();
+terminal.releaseSignal?.();

@@ -9,3 +9,6 @@ export function deadlineIn(millis: number = Infinity): number {
 export function hasPassed(deadline: number = Infinity): boolean {
   return Date.now() >= deadline;
 }
+
+/** The time that a run has left after Ctrl-C or SIGTERM. One that takes longer may never end. */
+export const INTERRUPT_GRACE_MILLIS = 3_000;

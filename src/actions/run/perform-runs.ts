@@ -5,6 +5,7 @@ import { narrateRuns } from '../../report/progress.ts';
 import type { Terminal } from '../../report/terminal.ts';
 import { systemsOf } from '../../search/campaign/choose-settings.ts';
 import { MemoryResults, type Results } from '../../search/campaign/memory-results.ts';
+import { repeatingFirstPass } from '../../search/determinism/repeat-first-pass.ts';
 import { bullmqExecutor } from '../../search/executors/bullmq/bullmq-executor.ts';
 import {
   chooseQueue,
@@ -66,20 +67,24 @@ export async function performRuns(
     deadline,
     ...(guarantee && { guarantee }),
   };
+  // A run may block the event loop, which would delay our Ctrl-C handler. Without the handler, Ctrl-C works at once.
+  const releaseSignal = (): void => {
+    if (!terminal.signal.aborted) terminal.releaseSignal?.();
+  };
   if (!isNarrated && options.save !== true) {
     const url = chooseQueue(options);
     const runs = numbers.countInShard(head.shard) - results.count;
     const note = (text: string): void => terminal.err(`capcheck: ${text}\n`);
+    const local = capabilitiesOf(systems[0]!).triesFirstPlan ? executorAfterPreflight : localExecutor;
     const executor =
       url === undefined
-        ? (capabilitiesOf(systems[0]!).triesFirstPlan ? executorAfterPreflight : localExecutor)(
-            catalog,
-            chooseWorkers(options),
-            runs,
-            deadline,
-          )
+        ? local(catalog, chooseWorkers(options), runs, { deadline, interrupt: terminal.signal })
         : await bullmqExecutor(url, head.codeVersion, note);
-    return { ...finished, ended: await runWithProgress(results, executor, limits, terminal) };
+    // An executor of width 1 runs in this thread.
+    if (mayBlock && executor.width === 1) releaseSignal();
+    // A queue performs each plan only once.
+    const repeating = repeatingFirstPass(systems, executor, url && inPlaceExecutor(systems));
+    return { ...finished, ended: await runWithProgress(results, repeating, limits, terminal) };
   }
   if (queue !== 'local') throw new UsageError('--queue cannot be used for saved or real-time runs.');
   const isDivided = systems.every(({ runner }) => runner.divide);
@@ -87,9 +92,7 @@ export async function performRuns(
     throw new UsageError('--workers must be 1, because real-time runs cannot run in parallel.');
   prepareDirectory(directory);
   const { signal } = terminal;
-  // A run may block the event loop, which would delay our Ctrl-C handler. Remove the handler so that Ctrl-C works at
-  // once.
-  if (mayBlock && !isLong && !signal.aborted) terminal.releaseSignal?.();
+  if (mayBlock && !isLong) releaseSignal();
   let lastRun: CheckedRun | undefined;
   const { onOperation, ...narration } = narrateRuns(terminal);
   // Only long runs are aborted at the deadline. The others are allowed to finish.

@@ -49,7 +49,7 @@ export function compareWith(first: CheckedRun, second: Run): CheckedRun {
   return markUnreplayable(first, `${events}; ${describeDifference(first.run.history, second.history)}`);
 }
 
-function describeDifference(first: History, second: History): string {
+export function describeDifference(first: History, second: History): string {
   const entry = findDifferentEntry(first, second);
   return entry ? `entry ${entry.index} is ${entry.first} here, and ${entry.second} there` : 'its history is the same';
 }

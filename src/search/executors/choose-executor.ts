@@ -6,7 +6,7 @@ import type { System } from '../../definition/systems/system.ts';
 import { hasPassed } from '../../support/deadline.ts';
 import { inPlaceProber, type Prober, threadProber } from '../shrink/prober.ts';
 import { parseRedisUrl } from './bullmq/redis.ts';
-import { BATCHES_A_THREAD, type Executor, inPlaceExecutor, type LocalExecutor, threadExecutor } from './executor.ts';
+import { BATCHES_A_THREAD, type Executor, inPlaceExecutor, type LocalExecutor, type RunLimits, threadExecutor } from './executor.ts';
 
 /** Where runs are executed. */
 export interface ExecutorOptions {
@@ -34,20 +34,21 @@ export function localExecutor(
   { systems, modules }: Catalog,
   workers: number,
   runs: number,
-  deadline?: number,
+  limits: RunLimits = {},
 ): LocalExecutor {
   const threads = Math.min(workers, runs);
   // Don't start threads once the deadline has passed. Only the first run still happens, and this thread may already
   // have done it as a preflight.
-  return threads > 1 && !hasPassed(deadline) ? threadExecutor(modules, threads, deadline) : inPlaceExecutor(systems);
+  if (threads > 1 && !hasPassed(limits.deadline)) return threadExecutor(modules, threads, limits);
+  return inPlaceExecutor(systems, undefined, limits.interrupt);
 }
 
 /**
  * Like `localExecutor`, for a test whose first run already happened on this thread as a preflight. Worker threads start
  * only after that run's result is reported, since it may end the search.
  */
-export function executorAfterPreflight(catalog: Catalog, workers: number, runs: number, deadline?: number): Executor {
-  const here = inPlaceExecutor(catalog.systems);
+export function executorAfterPreflight(catalog: Catalog, workers: number, runs: number, limits: RunLimits = {}): Executor {
+  const here = inPlaceExecutor(catalog.systems, undefined, limits.interrupt);
   const threads = Math.min(workers, runs - 1);
   if (threads <= 1) return here;
   let first: ReturnType<Executor['perform']> | undefined;
@@ -62,7 +63,7 @@ export function executorAfterPreflight(catalog: Catalog, workers: number, runs: 
       await setImmediate();
       return signal.aborted
         ? []
-        : (others ??= threadExecutor(catalog.modules, threads, deadline)).perform(batch, signal);
+        : (others ??= threadExecutor(catalog.modules, threads, limits)).perform(batch, signal);
     },
     close: async () => others?.close(),
   };

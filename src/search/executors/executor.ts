@@ -3,6 +3,7 @@ import type { Piscina } from 'piscina';
 import type { Module } from '../../definition/catalog.ts';
 import type { PlanRequest } from '../../definition/plan.ts';
 import type { System } from '../../definition/systems/system.ts';
+import { INTERRUPT_GRACE_MILLIS } from '../../support/deadline.ts';
 import { entryFile, PROGRAMS } from '../../support/package-files.ts';
 import { startThreads } from '../../support/thread-pool.ts';
 import type { SaveOptions } from '../cases/saved-run.ts';
@@ -37,15 +38,19 @@ export class LostBatchError extends Error {
   override readonly name = 'LostBatchError';
 }
 
-/** An executor that runs all plans in the calling thread. With `saving`, it saves each run. */
-export function inPlaceExecutor(systems: readonly System[], saving?: SaveOptions): LocalExecutor {
+/**
+ * An executor that runs all plans in the calling thread. With `saving`, it saves each run.
+ *
+ * @param interrupt abandons a run that doesn't end soon afterwards
+ */
+export function inPlaceExecutor(systems: readonly System[], saving?: SaveOptions, interrupt?: AbortSignal): LocalExecutor {
   return {
     width: 1,
     batchRuns: 1,
     perform: async (batch) => {
       // Gives timers and signal handlers a chance to run.
       await setImmediate();
-      const outcomes = await runBatch(systems, batch, saving);
+      const outcomes = await runBatch(systems, batch, saving, interrupt);
       // A signal that came during the batch must be handled before the caller starts another.
       await setImmediate();
       return outcomes;
@@ -68,6 +73,14 @@ export interface BatchWorkerData {
   readonly deadline: number | undefined;
 }
 
+/** When an executor gives up runs. */
+export interface RunLimits {
+  /** Batches that haven't started by this time are skipped. */
+  readonly deadline?: number | undefined;
+  /** Abandons the runs that don't end soon afterwards. */
+  readonly interrupt?: AbortSignal | undefined;
+}
+
 type Pool = Piscina<readonly PlanRequest[], readonly RunOutcome[]>;
 
 /**
@@ -75,19 +88,25 @@ type Pool = Piscina<readonly PlanRequest[], readonly RunOutcome[]>;
  * overhead is small next to a run's tens of milliseconds.
  *
  * @param modules the files that export the systems, as for `loadCatalog`
- * @param deadline batches that haven't started by this time are skipped
  * @param worker the threads' entry point
  */
 export function threadExecutor(
   modules: readonly Module[],
   threads: number,
-  deadline?: number,
+  { deadline, interrupt }: RunLimits = {},
   worker: URL = WORKER,
 ): LocalExecutor {
   const data = { modules, deadline };
   const pool = startPool(worker, data, threads, BATCHES_A_THREAD);
   let solitary: Pool | undefined;
   let isClosed = false;
+  const destroy = async (): Promise<void> => {
+    isClosed = true;
+    // Piscina emits an error if the result of an abandoned batch arrives while its thread is being stopped.
+    const pools = solitary === undefined ? [pool] : [pool, solitary];
+    await Promise.all(pools.map((one) => one.on('error', () => undefined).destroy()));
+  };
+  interrupt?.addEventListener('abort', () => setTimeout(() => void destroy(), INTERRUPT_GRACE_MILLIS).unref());
   return {
     width: threads * BATCHES_A_THREAD,
     batchRuns: 1,
@@ -102,12 +121,8 @@ export function threadExecutor(
       }
     },
     recall: (task, signal) => (pool as Piscina).run(task, { name: 'recallTask', signal: signal ?? null }),
-    close: async () => {
-      isClosed = true;
-      // Piscina emits an error if the result of an abandoned batch arrives while its thread is being stopped.
-      const pools = solitary === undefined ? [pool] : [pool, solitary];
-      await Promise.all(pools.map((one) => one.on('error', () => undefined).destroy()));
-    },
+    // After an interrupt, don't wait for the threads: one may be blocked on a program that hangs.
+    close: async () => (isClosed ? undefined : destroy()),
   };
 }
 

@@ -36,12 +36,8 @@ export const NODE_LIMITS: Readonly<Record<string, Limit>> = {
     difference: 'they are constants that show no load',
   },
   'node-shared-objects': {
-    feature: 'changed prototypes of built-in classes, or changed exports of modules such as util',
+    feature: 'changed prototypes of built-in classes, or changed exports of modules such as stream',
     difference: 'all processes of a run see the changes',
-  },
-  'node-vm-context': {
-    feature: 'a new context of node:vm',
-    difference: 'its code sees the real clock and the real Math.random, so a replay can differ',
   },
   'node-openssl-random': {
     feature: 'ECDSA, DSA, random RSA padding or Diffie-Hellman keys',

@@ -236,7 +236,9 @@ function noteFallback(run: RunOutput, programs: readonly OpenedProgram[], cause:
   const entries = Object.entries(notes).map(([f, value], i): Operation => {
     return { index: operations.length + i, time: operations.at(-1)!.time, process: 'nemesis', type: 'info', f, value };
   });
-  return { ...run, history: new History([...operations, ...entries]) };
+  const isExact = programs.every(({ engine }) => engine.isExact);
+  const unreplayable = 'The history is real, but cannot be replayed: the program ran in real time';
+  return { ...run, history: new History([...operations, ...entries]), ...(!isExact && { unreplayable }) };
 }
 
 function maelstromRunner(

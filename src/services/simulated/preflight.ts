@@ -43,7 +43,7 @@ export class Preflight {
   }
 
   /**
-   * Runs the first plan, and saves its output or error for `run` to reuse. Running it again might not reproduce the
+   * Runs the first plan, and saves its output or error for `takeOutput`. Running it again might not reproduce the
    * error.
    */
   #works(plan: Plan, faultless: Plan, trace: boolean): boolean {
@@ -61,15 +61,15 @@ export class Preflight {
     }
   }
 
-  /** Runs a plan, unless `check` has just done so. */
-  run(plan: Plan, options: SimulateOptions): RunOutput {
+  /** The output of a plan that `check` has just run. @throws the error of that run */
+  takeOutput(plan: Plan, options: SimulateOptions): RunOutput | undefined {
     const { trace, log, breakpoint, interrupt } = options;
     const first = this.#first;
     this.#first = undefined;
     const isKnown =
       ![trace === true && first?.output?.trace === undefined, log, breakpoint, interrupt].some(Boolean) &&
       isDeepStrictEqual(first?.plan, plan);
-    if (!isKnown) return this.#run(plan, options);
+    if (!isKnown) return undefined;
     if (first!.output === undefined) throw first!.error;
     return first!.output;
   }

@@ -1,4 +1,3 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import { MessageChannel, type MessagePort, receiveMessageOnPort, Worker } from 'node:worker_threads';
 import { ErrorWithLogs } from '../../definition/error-with-logs.ts';
 import type { Plan } from '../../definition/plan.ts';
@@ -31,14 +30,12 @@ const NO_PROGRESS =
   'the run is making no progress: it is in an endless loop, is blocked, or has run out of memory. ' +
   'If it only needs more time, raise CAPCHECK_MAX_STEP_SECONDS.';
 const POLL_MILLIS = 50;
-/** The time that an interrupted thread has to finish its trial. */
-const GRACE_MILLIS = 10_000;
 
 const CHECK_MILLIS = 5_000;
 const IDLE_CPU_MILLIS = 5;
 
-/** A generator that yields before each blocking wait. The yielded value is the number of messages received so far. */
-type Waits<Result> = Generator<number, Result, void>;
+/** A generator that yields before each wait. It yields the number of messages so far, and is told if another has come. */
+type Waits<Result> = Generator<number, Result, boolean>;
 
 /**
  * A worker thread that runs one test file's plans while the caller blocks. Simulated services need their own thread,
@@ -72,29 +69,56 @@ export class RunThread {
 
   /** @throws InvalidTestError for an invalid test; Error if the run failed or made no progress */
   simulate(plan: Plan, options: RunOptions & RunRequest['options']): RunOutput {
-    return complete(this.#simulate(plan, options));
+    return this.#complete(this.#simulate(plan, options), options.breakpoint !== undefined);
   }
 
-  /** Like `simulate`, but lets the event loop run, so that a signal can end the experiments and keep their results. */
-  async simulateUntil(signal: AbortSignal, plan: Plan, options: RunOptions): Promise<RunOutput> {
+  /**
+   * Like `simulate`, but lets the event loop run, so that signals are handled. After an abort, experiments end and keep
+   * their results.
+   *
+   * @param graceMillis how long the run may go on after an abort
+   */
+  async simulateUntil(signal: AbortSignal, plan: Plan, options: RunOptions, graceMillis: number): Promise<RunOutput> {
     const waits = this.#simulate(plan, options);
-    const read = (index: number): number => Atomics.load(this.#counters, index);
-    let abortedMillis = 0;
-    for (let wait = waits.next(); ; wait = waits.next()) {
-      if (wait.done) return wait.value;
-      // Poll while the thread makes progress. If it stalls, fall through to the blocking wait, which has a watchdog.
-      for (let idleMillis = 0; read(REPLIES) === wait.value && idleMillis < GRACE_MILLIS;) {
-        const progress = read(PROGRESS);
-        await sleep(POLL_MILLIS);
-        this.#reportStep();
-        idleMillis = read(PROGRESS) === progress && read(SUPERVISED) === 0 ? idleMillis + POLL_MILLIS : 0;
-        if (!signal.aborted) continue;
-        Atomics.store(this.#counters, STOP, 1);
-        if ((abortedMillis += POLL_MILLIS) < GRACE_MILLIS) continue;
-        this.#terminate();
-        return { history: new History([]), ending: { type: 'stopped' } };
+    let isStuck = watchProgress(this.#counters);
+    let checkedAt = Date.now();
+    let abortedAt = Infinity;
+    let wait = waits.next();
+    this.#worker.ref();
+    try {
+      while (wait.done !== true) {
+        await Atomics.waitAsync(this.#counters, REPLIES, wait.value, POLL_MILLIS).value;
+        if (signal.aborted) {
+          Atomics.store(this.#counters, STOP, 1);
+          abortedAt = Math.min(abortedAt, Date.now());
+        }
+        if (Atomics.load(this.#counters, REPLIES) !== wait.value) {
+          isStuck = watchProgress(this.#counters);
+          checkedAt = Date.now();
+          wait = waits.next(true);
+        } else if (Date.now() - abortedAt > graceMillis) {
+          this.#terminate();
+          return { history: new History([]), ending: { type: 'stopped' } };
+        } else if (Date.now() - checkedAt >= CHECK_MILLIS) {
+          checkedAt = Date.now();
+          this.#reportStep();
+          if (isStuck()) wait = waits.next(false);
+        }
       }
+      return wait.value;
+    } finally {
+      if (this.#isAlive) this.#worker.unref();
     }
+  }
+
+  /** @param isDebugged whether to wait without a timeout, since a debugger may pause the thread indefinitely */
+  #complete<Result>(waits: Waits<Result>, isDebugged = false): Result {
+    let wait = waits.next();
+    while (wait.done !== true) {
+      if (isDebugged) while (Atomics.wait(this.#counters, REPLIES, wait.value) === 'ok');
+      wait = waits.next(waitForReply(this.#counters, wait.value, () => this.#reportStep()));
+    }
+    return wait.value;
   }
 
   *#simulate(plan: Plan, given: RunOptions & RunRequest['options']): Waits<RunOutput> {
@@ -112,7 +136,7 @@ export class RunThread {
 
   /** Measures how the services start. @throws as `simulate` */
   survey(): Survey {
-    return complete(this.#ask({ options: {}, isLogged: false })) as Survey;
+    return this.#complete(this.#ask({ options: {}, isLogged: false })) as Survey;
   }
 
   *#ask(request: RunRequest, log?: EventLog, onProgress?: RunOptions['onProgress']): Waits<PlainRun | Survey> {
@@ -128,10 +152,7 @@ export class RunThread {
     this.#port.postMessage(request, []);
     this.#step = 'preparing the nodes';
     for (let received = before; ; received++) {
-      yield received;
-      // With a breakpoint, wait without a timeout, since the debugger may pause the thread indefinitely.
-      if (request.options.breakpoint !== undefined) while (Atomics.wait(this.#counters, REPLIES, received) === 'ok');
-      else if (!waitForReply(this.#counters, received, () => this.#reportStep())) this.#abandon(NO_PROGRESS);
+      if (!(yield received)) this.#abandon(NO_PROGRESS);
       const message = receiveMessageOnPort(this.#port)!.message as ThreadMessage;
       if ('log' in message) return message;
       if ('exit' in message) this.#abandon(`the thread that runs the test ${message.exit}`);
@@ -158,10 +179,6 @@ export class RunThread {
   }
 }
 
-function complete<Result>(waits: Waits<Result>): Result {
-  for (let wait = waits.next(); ; wait = waits.next()) if (wait.done) return wait.value;
-}
-
 /**
  * Blocks until a thread has posted more than `replies` replies. This catches infinite loops that the step counter
  * misses, such as a runaway regular expression.
@@ -170,14 +187,23 @@ function complete<Result>(waits: Waits<Result>): Result {
  * @returns false if the thread is stuck
  */
 export function waitForReply(counters: Int32Array, replies: number, onWait?: () => void): boolean {
-  const limit = maxStepMillis();
-  let progress = Atomics.load(counters, PROGRESS);
-  let checkedAt = cpuMillis();
-  let stuckMillis = 0;
+  const isStuck = watchProgress(counters);
   while (Atomics.load(counters, REPLIES) === replies) {
     // A wake-up may be a late notification for an earlier message, so check the counter again.
     if (Atomics.wait(counters, REPLIES, replies, CHECK_MILLIS) !== 'timed-out') continue;
     onWait?.();
+    if (isStuck()) return false;
+  }
+  return true;
+}
+
+/** Returns a function that tells whether a thread is stuck. Call it once in each `CHECK_MILLIS`. */
+function watchProgress(counters: Int32Array): () => boolean {
+  const limit = maxStepMillis();
+  let progress = Atomics.load(counters, PROGRESS);
+  let checkedAt = cpuMillis();
+  let stuckMillis = 0;
+  return () => {
     const used = cpuMillis() - checkedAt;
     checkedAt += used;
     // Count CPU time rather than real time, since a busy machine can delay a thread for minutes. Real time is used only
@@ -186,9 +212,8 @@ export function waitForReply(counters: Int32Array, replies: number, onWait?: () 
     stuckMillis += used < IDLE_CPU_MILLIS ? CHECK_MILLIS : Math.min(used, CHECK_MILLIS);
     const latest = Atomics.load(counters, PROGRESS);
     if (latest !== progress || Atomics.load(counters, SUPERVISED) === 1) [progress, stuckMillis] = [latest, 0];
-    if (stuckMillis >= limit) return false;
-  }
-  return true;
+    return stuckMillis >= limit;
+  };
 }
 
 function cpuMillis(): number {

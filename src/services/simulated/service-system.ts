@@ -1,6 +1,7 @@
 import { defineSystem } from '../../definition/systems/define-system.ts';
 import type { System } from '../../definition/systems/system.ts';
 import { STARTUP } from '../../nemesis/preset.ts';
+import { INTERRUPT_GRACE_MILLIS } from '../../support/deadline.ts';
 import { memoized } from '../../support/memoized.ts';
 import { MICROS_PER_MILLI } from '../../support/units.ts';
 import type { Random } from '../../workloads/random.ts';
@@ -22,6 +23,8 @@ const MIN_OPERATIONS_PER_CLIENT = 4;
 /** The usual cost of an event, and how often each host starts in an ambush. */
 const MICROS_PER_EVENT = 15;
 const BOOTS_PER_RUN = 3;
+/** The time that an interrupted atomicity test has to finish its trial. */
+const TRIAL_GRACE_MILLIS = 10_000;
 
 /** The system that simulates a test of services. Its runs happen in a thread that starts with the first plan. */
 export function serviceSystem(test: ServiceTest): System {
@@ -60,7 +63,7 @@ export function serviceSystem(test: ServiceTest): System {
       ...runner,
       run: (plan, options, copy) =>
         options.signal
-          ? thread(copy).simulateUntil(options.signal, plan, options)
+          ? thread(copy).simulateUntil(options.signal, plan, options, TRIAL_GRACE_MILLIS)
           : thread(copy).simulate(plan, options),
     });
   return defineSystem({
@@ -95,7 +98,12 @@ export function serviceSystem(test: ServiceTest): System {
       ...runner,
       capabilities: { ...runner.capabilities, emitsEvents: true, triesFirstPlan: true },
       supports: (kind) => supportsFault(test, kind),
-      run: (plan, options) => preflight.run(plan, options),
+      run(plan, options) {
+        const known = preflight.takeOutput(plan, options);
+        if (known !== undefined) return known;
+        if (options.signal === undefined || options.breakpoint !== undefined) return thread().simulate(plan, options);
+        return thread().simulateUntil(options.signal, plan, options, INTERRUPT_GRACE_MILLIS);
+      },
       tryOut(plan, { deadline, trace }, drawFirst) {
         const faultMillis = test.faultMillis ?? longFaultMillisOf(test);
         requireTestable(test, faultMillis, FIRST_TURN_MICROS / MICROS_PER_MILLI, test.timeLimitMillis);

@@ -13,7 +13,7 @@ import { TcpStack } from '../../hosts/tcp/stack.ts';
 import { usedVariables } from '../../simulated/test-process.ts';
 
 /** The limits of this host that can break a program or its replay, and that the other engines don't have. */
-const DECISIVE_LIMITS: readonly string[] = ['node-vm-context', 'node-openssl-random', 'node-system-files'];
+const DECISIVE_LIMITS: readonly string[] = ['node-openssl-random', 'node-system-files'];
 const NO_OUTPUT: StepResult = { stdout: '', stderr: '', wakeMicros: Infinity };
 
 const usedKeys = new WeakMap<Simulation, Set<number>>();

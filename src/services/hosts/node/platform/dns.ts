@@ -4,9 +4,9 @@ import realProcess from 'node:process';
 import { promisify } from 'node:util';
 import { LOOPBACK_ADDRESS } from '../../tcp/addresses.ts';
 import type { ProcessContext } from '../process/context.ts';
-import { copyModule, type Patch, patchMethod, refusals, withCallback, withPromise } from './patch.ts';
+import { copyModule, type Patch, patchMethod, withCallback, withPromise } from './patch.ts';
+import { closed } from './refusals.ts';
 
-const ADVICE = 'Hosts have only names and IPv4 addresses: use dns.lookup';
 const FAILED_LOOKUP_MICROS = 100;
 
 type LookupOptions = dns.LookupOptions | number | null | undefined;
@@ -73,20 +73,19 @@ export function createDns(process: ProcessContext, real: typeof dns): object {
     addressOf(name, 'queryAaaa');
     return fail('ENODATA', name, 'queryAaaa');
   };
-  const queries = Object.keys(real).filter((name) => /^(resolve|reverse|lookupService)/.test(name));
   /** Builds the query functions, and a `Resolver` class with the same functions as methods. */
   const queriesWith = (wrap: typeof withCallback | typeof withPromise): object => {
     const methods = {
-      ...refusals(process, 'dns', queries, ADVICE),
       resolve4: wrap(process, resolve4),
       resolve6: wrap(process, resolve6),
+      getServers: () => [LOOPBACK_ADDRESS],
       setServers: () => process.machine.noteLimit('name-servers'),
     };
     class Resolver {
       /** Queries are answered too soon to be cancelled. */
       cancel(): void {}
     }
-    Object.assign(Resolver.prototype, methods);
+    closed('node:dns', real, Object.assign(Resolver.prototype, methods));
     return { ...methods, Resolver, setDefaultResultOrder: () => undefined };
   };
   const promises = { ...queriesWith(withPromise), lookup: withPromise(process, find) };

@@ -1,7 +1,10 @@
 import { fileURLToPath } from 'node:url';
 import { currentProcess, type ProcessContext } from '../process/context.ts';
+import { STEP_FUNCTION } from '../process/steps.ts';
 import { defineLazily, variable } from './patch.ts';
+import { refusalsOf } from './refusals.ts';
 import { SimulatedDate } from './time.ts';
+import { createNavigator, createSessionStorage, SimulatedFile } from './web-globals.ts';
 
 /** Only those that the real process has: `EventSource` needs a flag. */
 const CLASSES = [
@@ -12,6 +15,7 @@ const CLASSES = [
   'WebSocket',
   'MessageEvent',
   'CloseEvent',
+  'ErrorEvent',
   'EventSource',
 ].filter((name) => name in globalThis);
 
@@ -51,10 +55,18 @@ const OWN_GLOBALS: Readonly<Record<string, (process: ProcessContext) => unknown>
   PerformanceObserver: exportOf('perf_hooks', 'PerformanceObserver'),
   Date: () => SimulatedDate,
   WeakRef: () => StrongRef,
+  File: () => SimulatedFile,
+  navigator: createNavigator,
+  sessionStorage: createSessionStorage,
+  // As in Node without `--localstorage-file`.
+  localStorage: () => undefined,
 };
 /** These globals are passed to each module as local variables, so the real globals need no patching. */
 const BOUND_ONLY = new Set(['globalThis', 'global', 'Reflect']);
 const realGlobal = globalThis as unknown as Globals;
+/** The globals that exist before any test is loaded. What its libraries add later is hidden from simulated processes. */
+const NODE_GLOBALS = new Set([...Object.getOwnPropertyNames(realGlobal), STEP_FUNCTION]);
+const REFUSED_GLOBALS = refusalsOf('globalThis', realGlobal);
 let overlaid = new Set<string>();
 
 function exportOf(module: string, name: string): (process: ProcessContext) => unknown {
@@ -68,7 +80,7 @@ export function createGlobals(process: ProcessContext): Globals {
   // reflect-metadata keeps its registry on `Reflect`.
   globals['Reflect'] = Object.create(null, REFLECT);
   globals['globalThis'] = globals['global'] = createGlobalObject(globals);
-  return globals;
+  return Object.defineProperties(globals, REFUSED_GLOBALS);
 }
 
 const REFLECT = Object.fromEntries(
@@ -112,7 +124,7 @@ function overlay(name: string): void {
     configurable: true,
     get(): unknown {
       const globals = currentProcess()?.globals;
-      if (globals !== undefined && name in globals) return globals[name];
+      if (globals !== undefined && (name in globals || !NODE_GLOBALS.has(name))) return globals[name];
       if (real?.get === undefined) return real?.value;
       real = variable(real.get.call(realGlobal));
       // Reinstall the accessor, because Node's lazy getters overwrite the property when first called.
@@ -148,6 +160,7 @@ export function claimNewGlobals({ globals }: ProcessContext, action: () => void)
 /** Overlays the standard per-process globals. Call the returned function after restoring the global object. */
 export function overlayGlobals(): () => void {
   const before = new Set(overlaid);
-  for (const name of Object.keys(OWN_GLOBALS)) overlay(name);
+  const added = Object.getOwnPropertyNames(realGlobal).filter((name) => !NODE_GLOBALS.has(name));
+  for (const name of [...Object.keys(OWN_GLOBALS), ...Object.keys(REFUSED_GLOBALS), ...added]) overlay(name);
   return () => void (overlaid = before);
 }

@@ -3,6 +3,7 @@ import { EventEmitter } from 'node:events';
 import realProcess from 'node:process';
 import { clearImmediate, clearInterval } from 'node:timers';
 import util, { type ParseArgsConfig } from 'node:util';
+import { GLOBAL_API, globalNamed } from '../../../../support/node-api.ts';
 import { NotSimulatedError } from '../../../definition/tests/service-error.ts';
 import { locatePackage, type ProcessScope, serveProcesses } from '../../../support/machine.ts';
 import { applicationFrames, sources } from '../process/call-stack.ts';
@@ -16,7 +17,9 @@ import { HTTP_PATCHES } from './http.ts';
 import { NET_PATCHES } from './net/sockets.ts';
 import { checkType } from './node-errors.ts';
 import { type Patch, patchMethod } from './patch.ts';
+import { closed } from './refusals.ts';
 import { snapshotDefaults, WATCHED } from './shared-objects.ts';
+import { temporalPatches } from './temporal.ts';
 import { threadPoolPatches } from './thread-pool.ts';
 import { TIME_PATCHES } from './time.ts';
 
@@ -118,6 +121,18 @@ const PROCESS_PATCHES: readonly Patch[] = [
   patchMethod(Math, 'random', randomFraction),
 ];
 
+/** Each process has its own version of these globals, and closes it. */
+const OWN_SCOPES = /^(globalThis|navigator|performance|crypto)\b/;
+
+/** Refuses what programs may not use of the shared globals, such as `Atomics.wait`. */
+function refusalPatches(): readonly Patch[] {
+  const scopes = Object.keys(GLOBAL_API).filter((scope) => !OWN_SCOPES.test(scope));
+  return scopes.flatMap((scope) => {
+    const owner = globalNamed(scope);
+    return owner === undefined ? [] : { owner, apply: () => void closed(scope, owner, owner) };
+  });
+}
+
 let patches: readonly Patch[] | undefined;
 let isInstalled = false;
 
@@ -137,11 +152,13 @@ export function installPlatform(): () => void {
   patches ??= [
     ...PROCESS_PATCHES,
     ...TIME_PATCHES,
+    ...temporalPatches(),
     ...NET_PATCHES,
     LOOKUP_PATCH,
     ...HTTP_PATCHES,
     ...threadPoolPatches(),
     ...diagnosticsChannelPatches(),
+    ...refusalPatches(),
   ];
   const wasInstalled = isInstalled;
   const restores = [...new Set([...OFTEN_CHANGED, ...patches.map(({ owner }) => owner)])].map(snapshot);

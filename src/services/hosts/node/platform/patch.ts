@@ -37,22 +37,23 @@ const descriptors = new Map<object, PropertyDescriptorMap>();
 export function copyModule<T extends object>(real: T, changes: object): T {
   let shared = descriptors.get(real);
   if (shared === undefined) {
-    shared = Object.fromEntries(Object.keys(real).map((key) => [key, copyOfExport(real, key)]));
+    shared = Object.fromEntries(Object.getOwnPropertyNames(real).map((key) => [key, copyOfExport(real, key)]));
     descriptors.set(real, shared);
   }
   return Object.defineProperties({}, { ...shared, ...Object.getOwnPropertyDescriptors(changes) }) as T;
 }
 
 function copyOfExport(real: object, key: string): PropertyDescriptor {
-  const { get, value } = Object.getOwnPropertyDescriptor(real, key) as { get?: unknown; value?: unknown };
-  if (get === undefined) return variable(value);
+  const original = Object.getOwnPropertyDescriptor(real, key)!;
+  const enumerable = original.enumerable === true;
+  if (original.get === undefined) return { ...variable(original.value), enumerable };
   // Keep getters lazy, because they may load other modules or print deprecation warnings.
   return {
     get: () => outside(() => Reflect.get(real, key) as unknown),
     set(this: object, replacement: unknown) {
       Object.defineProperty(this, key, variable(replacement));
     },
-    enumerable: true,
+    enumerable,
     configurable: true,
   };
 }
@@ -67,29 +68,20 @@ export function defineLazily(owner: object, key: string, compute: () => unknown)
   Object.defineProperty(owner, key, { get: () => set(compute()), set, enumerable: true, configurable: true });
 }
 
-/**
- * Creates stubs for functions and constructors that can't be simulated. Calling a stub aborts the run and shows
- * `advice`.
- */
-export function refusals(
-  process: ProcessContext,
-  module: string,
-  names: readonly string[],
-  advice: string,
-): Record<string, AnyFunction> {
-  const refuse = (name: string): AnyFunction =>
-    function refused() {
-      process.abort(`${module}.${name} cannot be simulated. ${advice}`);
-    };
-  return Object.fromEntries(names.map((name) => [name, refuse(name)]));
-}
-
-/** Wraps functions so that calling one records a simulation limit. */
-export function noting<T extends Record<string, AnyFunction>>(process: ProcessContext, limit: string, functions: T): T {
-  const wrap =
-    (work: AnyFunction): AnyFunction =>
-    (...args) => (process.machine.noteLimit(limit), work(...args));
-  return Object.fromEntries(Object.entries(functions).map(([name, work]) => [name, wrap(work)])) as T;
+/** Wraps functions and classes so that calling one records a simulation limit. */
+export function noting<T extends Record<string, object>>(process: ProcessContext, limit: string, functions: T): T {
+  const traps: ProxyHandler<AnyFunction> = {
+    apply(work, self, args): unknown {
+      process.machine.noteLimit(limit);
+      return Reflect.apply(work, self, args);
+    },
+    construct(work, args, subclass) {
+      process.machine.noteLimit(limit);
+      return Reflect.construct(work, args, subclass) as object;
+    },
+  };
+  const entries = Object.entries(functions).map(([name, work]) => [name, new Proxy(work as AnyFunction, traps)]);
+  return Object.fromEntries(entries) as T;
 }
 
 /** The simulated duration of a job in Node's thread pool. */

@@ -12,7 +12,8 @@ import { modeOf } from './fs/arguments.ts';
 import { Errno, fileError } from './fs/errors.ts';
 import { NameCalls } from './fs/name-calls.ts';
 import { codedError } from './node-errors.ts';
-import { defineLazily, refusals } from './patch.ts';
+import { defineLazily } from './patch.ts';
+import { refusalsOf } from './refusals.ts';
 import { usageFunctions } from './resource-usage.ts';
 import { readUptime } from './time.ts';
 
@@ -22,6 +23,9 @@ const KILLED = 128;
 const HARMLESS_SIGNALS = /^SIG(CHLD|CONT|PIPE|URG|USR1|WINCH|XFSZ)$/;
 const IDS = ['uid', 'euid', 'gid', 'egid'];
 const ID_SETTERS = [...IDS.map((id) => `set${id}`), 'setgroups', 'initgroups'];
+
+// Close the members that Node has, before the libraries of a test file add theirs to the real `process`.
+refusalsOf('node:process', realProcess);
 
 /** The `process` of a simulated process. It inherits constants, such as `version` and `platform`, from the real one. */
 export function createProcessObject(process: ProcessContext): object {
@@ -50,6 +54,9 @@ export function createProcessObject(process: ProcessContext): object {
     exitCode: undefined,
     send: undefined,
     connected: undefined,
+    channel: undefined,
+    disconnect: undefined,
+    mainModule: undefined,
     cwd: () => process.cwd,
     chdir(directory: string) {
       try {
@@ -93,14 +100,10 @@ export function createProcessObject(process: ProcessContext): object {
       process.after(0, () => (own as EventEmitter).emit(name, name, number));
       return true;
     },
-    ...refusals(process, 'process', ['setUncaughtExceptionCaptureCallback'], "Use process.on('uncaughtException')"),
-    ...('execve' in realProcess && refusals(process, 'process', ['execve'], 'Start the other program directly')),
-    ...refusals(
-      process,
-      'process',
-      ['dlopen'],
-      'Use the "replace" option of node() to substitute a JavaScript or WebAssembly module; for Prisma, use a driver adapter',
-    ),
+    openStdin: () => own.stdin.resume(),
+    _rawDebug: (...args: unknown[]) => process.log('stderr', `${util.format(...args)}\n`),
+    // The setting belongs to the whole thread, and stack traces must be the same in every run.
+    setSourceMapsEnabled: () => undefined,
   };
   const own = Object.create(realProcess, Object.getOwnPropertyDescriptors(fields)) as NodeJS.Process;
   defineLazily(own, 'stdout', () => createOutput(process, 'stdout', 1));

@@ -2,7 +2,8 @@
 import realProcess from 'node:process';
 import type * as V8 from 'node:v8';
 import type { ProcessContext } from '../process/context.ts';
-import { copyModule, noting, refusals } from './patch.ts';
+import { copyModule, noting } from './patch.ts';
+import { refuse } from './refusals.ts';
 
 export const MEMORY_BYTES: number = 2 ** 32;
 const MEMORY = { rss: 2 ** 26, heapTotal: 2 ** 25, heapUsed: 2 ** 24, external: 0, arrayBuffers: 0 };
@@ -16,18 +17,20 @@ export function usageFunctions(process: ProcessContext): object {
     memoryUsage: () => ({ ...MEMORY }),
     availableMemory: () => MEMORY_BYTES / 2,
     cpuUsage: () => ({ user: 0, system: 0 }),
+    threadCpuUsage: () => ({ user: 0, system: 0 }),
     resourceUsage: () => ({ ...zeroed(realProcess.resourceUsage()), maxRSS: MEMORY.rss / 1024 }),
     getActiveResourcesInfo: () => [],
     _getActiveHandles: () => [],
     _getActiveRequests: () => [],
   });
   Object.assign(functions.memoryUsage, { rss });
-  return { ...functions, constrainedMemory: () => MEMORY_BYTES };
+  // Loaders of native add-ons read the report to tell the C library.
+  const report = { getReport: () => ({ header: {}, sharedObjects: [] }), writeReport: () => refuse('process.report') };
+  return { ...functions, report, constrainedMemory: () => MEMORY_BYTES };
 }
 
 export function createV8(process: ProcessContext, real: typeof V8): object {
   return copyModule(real, {
-    ...refusals(process, 'v8', ['writeHeapSnapshot', 'getHeapSnapshot'], 'Turn the feature off'),
     ...noting(process, 'node-measurements', {
       getHeapStatistics: () => ({
         ...zeroed(real.getHeapStatistics()),

@@ -1,4 +1,3 @@
-import buffer from 'node:buffer';
 import { EventEmitter } from 'node:events';
 import http from 'node:http';
 import net, { Server, Socket } from 'node:net';
@@ -6,8 +5,7 @@ import path from 'node:path';
 import querystring from 'node:querystring';
 import stream, { Readable, Writable } from 'node:stream';
 import url from 'node:url';
-import util from 'node:util';
-import zlib from 'node:zlib';
+import { outside } from '../process/context.ts';
 
 const CLASSES = [
   Object,
@@ -34,7 +32,7 @@ const CLASSES = [
 ];
 
 /** Common modules that all processes share. */
-const MODULES = [buffer, EventEmitter, path, querystring, stream, url, util, zlib];
+const MODULES = [EventEmitter, path, querystring, stream, url];
 
 /**
  * Shared objects that are watched for changes. They are restored after each run, so that every run detects the same
@@ -81,6 +79,6 @@ function stateOf(): unknown[] {
 
 /** Returns a function that tells whether built-in objects, which all processes share, have changed since. */
 export function watchSharedObjects(): () => boolean {
-  const before = stateOf();
-  return () => stateOf().some((value, i) => value !== before[i]);
+  const before = outside(stateOf);
+  return () => outside(stateOf).some((value, i) => value !== before[i]);
 }

@@ -1,13 +1,12 @@
 // Implements Web Crypto with the synchronous `node:crypto` functions, because Node's implementation uses the thread
 // pool.
 import real, { type webcrypto } from 'node:crypto';
-import { USE_COMMAND } from '../../../definition/nodes/known-packages.ts';
+import { types } from 'node:util';
 import { outside, type ProcessContext } from '../process/context.ts';
-import { type AnyFunction, refusals, withPromise } from './patch.ts';
+import { invalidType } from './node-errors.ts';
+import { type AnyFunction, withPromise } from './patch.ts';
+import { closed, refuse } from './refusals.ts';
 
-export const KEY_ADVICE =
-  'OpenSSL uses its own random number generator. Pass a fixed key in a file or in the environment';
-const ADVICE = `Use the synchronous functions of node:crypto, or ${USE_COMMAND}`;
 const SIGNATURES = ['HMAC', 'RSASSA-PKCS1-V1_5', 'RSA-PSS', 'ECDSA', 'ED25519', 'ED448'];
 
 type Bytes = ArrayBufferView | ArrayBuffer;
@@ -19,9 +18,9 @@ const hashOf = (algorithm: Named): string => nameOf(algorithm).replace('SHA-', '
 const copyOf = (bytes: Buffer): ArrayBuffer => new Uint8Array(bytes).buffer;
 
 export function bytesOf(data: Bytes): Uint8Array {
-  return ArrayBuffer.isView(data)
-    ? new Uint8Array(data.buffer, data.byteOffset, data.byteLength)
-    : new Uint8Array(data);
+  if (ArrayBuffer.isView(data)) return new Uint8Array(data.buffer, data.byteOffset, data.byteLength);
+  if (!types.isAnyArrayBuffer(data)) throw invalidType('data', 'ArrayBuffer, Buffer, TypedArray, or DataView', data);
+  return new Uint8Array(data);
 }
 
 /** The digest and the key of `sign` and `verify` in `node:crypto`. ECDSA takes its digest from the call, not the key. */
@@ -72,8 +71,7 @@ export function createSubtle(process: ProcessContext): object {
   const withKey =
     (usage: webcrypto.KeyUsage, supported: readonly string[], work: AnyFunction) =>
     (algorithm: Named, key: Key, ...rest: unknown[]): unknown => {
-      if (!supported.includes(nameOf(algorithm)))
-        process.abort(`crypto.subtle.${usage} with ${nameOf(algorithm)} cannot be simulated. ${ADVICE}`);
+      if (!supported.includes(nameOf(algorithm))) refuse(`crypto.subtle.${usage} with ${nameOf(algorithm)}`);
       if (nameOf(key.algorithm) !== nameOf(algorithm) || !key.usages.includes(usage))
         throw new DOMException(`Unable to use this key to ${usage}`, 'InvalidAccessError');
       if (usage === 'sign' && ['ECDSA', 'RSA-PSS'].includes(nameOf(algorithm)))
@@ -88,11 +86,9 @@ export function createSubtle(process: ProcessContext): object {
     verify: withKey('verify', SIGNATURES, verify),
     deriveBits: withKey('deriveBits', ['PBKDF2'], deriveBits),
   };
-  return {
+  return closed('crypto.subtle', real.subtle, {
     ...Object.fromEntries(Object.entries(operations).map(([name, work]) => [name, withPromise(process, work)])),
-    ...refusals(process, 'crypto.subtle', ['encrypt', 'decrypt', 'deriveKey', 'wrapKey', 'unwrapKey'], ADVICE),
-    ...refusals(process, 'crypto.subtle', ['generateKey'], KEY_ADVICE),
     importKey: real.subtle.importKey.bind(real.subtle),
     exportKey: async (format: webcrypto.KeyFormat, key: Key) => exportKey(format, key),
-  };
+  });
 }

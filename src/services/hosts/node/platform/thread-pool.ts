@@ -69,8 +69,5 @@ export function threadPoolPatches(): readonly Patch[] {
       return signal;
     }),
     patchMethod(FinalizationRegistry.prototype, 'register', () => undefined),
-    ...['wait', 'waitAsync'].map((name) =>
-      patchMethod(Atomics, name, (process) => process.abort(`Atomics.${name} cannot be simulated. Wait with a timer`)),
-    ),
   ];
 }

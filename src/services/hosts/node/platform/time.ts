@@ -2,10 +2,11 @@ import type * as PerfHooks from 'node:perf_hooks';
 import { attempt } from '../../../../support/attempt.ts';
 import { memoized } from '../../../../support/memoized.ts';
 import { currentProcess, type ProcessContext } from '../process/context.ts';
-import { JOB_STEPS, step } from '../process/steps.ts';
+import { stepForClock } from '../process/steps.ts';
 import { settingsOf } from './environment.ts';
 import { integerOf } from './node-errors.ts';
 import { copyModule, noting, type Patch, patchMethod } from './patch.ts';
+import { closed } from './refusals.ts';
 
 const RealDate = Date;
 const { DateTimeFormat } = Intl;
@@ -19,6 +20,9 @@ const FORMATTERS = [
   'PluralRules',
   'RelativeTimeFormat',
   'ListFormat',
+  'DisplayNames',
+  'DurationFormat',
+  'Segmenter',
 ] as const;
 /** A date that names its zone, or an ISO date without a time, which is in UTC. */
 const ABSOLUTE_DATE =
@@ -30,14 +34,14 @@ const zoneFormat = memoized(
 
 const isKnownZone = memoized((zone: string) => Boolean(attempt(() => zoneFormat(zone, 'longOffset'))));
 
-function zoneOf(process: ProcessContext): string {
+export function zoneOf(process: ProcessContext): string {
   const zone = settingsOf(process)['TZ']?.replace(/^:/, '') || 'UTC';
   if (zone === 'UTC' || isKnownZone(zone)) return zone;
   process.machine.noteLimit('node-time-zone');
   return 'UTC';
 }
 
-function localeOf(process: ProcessContext): string {
+export function localeOf(process: ProcessContext): string {
   const { LC_ALL, LC_MESSAGES, LANG } = settingsOf(process);
   return /^[a-z]{2,3}(_[A-Z]{2})?/.exec(LC_ALL ?? LC_MESSAGES ?? LANG ?? '')?.[0].replace('_', '-') ?? 'en-US';
 }
@@ -71,7 +75,7 @@ function describe(process: ProcessContext, date: Date): [day: string, time: stri
   return [`${weekday} ${month} ${day} ${year}`, `${time} GMT${offset} (${zoneName(process, date.getTime(), 'long')})`];
 }
 
-function withDefaults(process: ProcessContext, [locale = localeOf(process), options]: readonly unknown[]): unknown[] {
+export function withDefaults(process: ProcessContext, [locale = localeOf(process), options]: readonly unknown[]): unknown[] {
   const given = options as Intl.DateTimeFormatOptions | undefined;
   return [locale, { ...given, timeZone: given?.timeZone ?? zoneOf(process) }];
 }
@@ -138,16 +142,13 @@ const LOCAL_TIME_PATCHES: readonly Patch[] = [
 ];
 
 function nowMs(process: ProcessContext): number {
-  step(JOB_STEPS);
+  stepForClock();
   return Math.floor(process.wallClockMicros() / 1000);
 }
 
-/**
- * Returns the uptime in microseconds. Each read counts towards the step limit, so that busy-waiting on the clock is
- * detected quickly.
- */
+/** The uptime in microseconds, as the program reads it. */
 export function readUptime(process: ProcessContext): number {
-  step(JOB_STEPS);
+  stepForClock();
   return process.uptimeMicros();
 }
 
@@ -228,10 +229,16 @@ export function createPerfHooks(process: ProcessContext, real: typeof PerfHooks)
       eventLoopUtilization: () => ({ idle: now(), active: 0, utilization: 0 }),
       ...Object.fromEntries(['getEntries', 'getEntriesByName', 'getEntriesByType'].map((name) => [name, () => []])),
     }),
-    ...Object.fromEntries(['clearMarks', 'clearMeasures', 'markResourceTiming'].map((name) => [name, ignore])),
+    clearMarks: ignore,
+    clearMeasures: ignore,
+    clearResourceTimings: ignore,
+    markResourceTiming: ignore,
+    setResourceTimingBufferSize: ignore,
   };
   return copyModule(real, {
-    performance,
+    performance: closed('performance', real.performance, performance),
+    eventLoopUtilization: performance.eventLoopUtilization,
+    timerify: performance.timerify,
     PerformanceObserver: class {
       static readonly supportedEntryTypes = [];
       readonly observe = (): void => process.machine.noteLimit('node-measurements');

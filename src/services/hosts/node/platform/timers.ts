@@ -96,11 +96,13 @@ class Timeout extends Timer {
     super(loop.process, callback);
     this._idleTimeout = Number(ms) >= 1 && Number(ms) <= MAX_DELAY_MS ? Number(ms) : 1;
     this.#loop = loop;
+    // A timer keeps the asynchronous context of its creation, whoever refreshes it.
+    const context = new AsyncResource('SimulatedTimeout');
     this.#fire = () => {
       runUrgentImmediates(loop);
       if (this._destroyed || this.isPending) return;
       loop.timerEventMicros = loop.process.uptimeMicros();
-      loop.process.invoke(() => callback.apply(this, args));
+      loop.process.invoke(() => context.runInAsyncScope(callback, this, ...args));
       if (repeats && loop.process.isAlive) this.refresh();
       this._destroyed = !this.isPending;
     };

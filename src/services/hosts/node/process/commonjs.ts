@@ -4,12 +4,14 @@ import RealModule from 'node:module';
 import { basename, delimiter, dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { memoized } from '../../../../support/memoized.ts';
+import { membersOf } from '../../../../support/node-api.ts';
 import { USE_COMMAND } from '../../../definition/nodes/known-packages.ts';
 import { NotSimulatedError } from '../../../definition/tests/service-error.ts';
 import { isPath, resolveModule, TYPESCRIPT_HOOK } from '../../../support/modules/resolve.ts';
 import { File } from '../../files/inode.ts';
 import { mountOf } from '../platform/fs/mount.ts';
-import { copyModule, refusals } from '../platform/patch.ts';
+import { copyModule } from '../platform/patch.ts';
+import { closed } from '../platform/refusals.ts';
 import { readSource } from './compile.ts';
 import { outside, type ProcessContext } from './context.ts';
 
@@ -53,6 +55,14 @@ interface Loading {
   open(file: string, parent: ModuleObject | undefined): ModuleObject;
   evaluate(module: ModuleObject, source: string, file: string): unknown;
 }
+
+/** These would write to the real disk, or change the stack traces of all processes. */
+const THREAD_SETTINGS = {
+  enableCompileCache: () => ({ status: RealModule.constants.compileCacheStatus.DISABLED }),
+  flushCompileCache: () => undefined,
+  getCompileCacheDir: () => undefined,
+  setSourceMapsSupport: () => undefined,
+};
 
 const standardPaths = memoized((folder: string) => (RealModule as unknown as ModuleClass)._nodeModulePaths(folder));
 
@@ -200,9 +210,8 @@ export function createModuleClass(
     },
   };
   Object.assign(Module.prototype as object, methods);
-  const advice =
-    'TypeScript, path aliases and ESM work without hooks. To swap out a module, use the "replace" option of node()';
-  const refused = refusals(process, 'module', ['register', 'registerHooks'], advice);
-  const exports = copyModule(RealModule, { ...statics, ...refused, Module });
-  return Object.defineProperties(Module, Object.getOwnPropertyDescriptors(exports));
+  const exports = copyModule(RealModule, { ...statics, ...THREAD_SETTINGS, Module });
+  for (const key of membersOf(RealModule))
+    Object.defineProperty(Module, key, Object.getOwnPropertyDescriptor(exports, key)!);
+  return closed('node:module', RealModule, Module);
 }

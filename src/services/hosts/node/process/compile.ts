@@ -1,5 +1,6 @@
 // Compiles each file once per thread, and keeps the result on disk. A process only calls the resulting function.
 import { readFileSync } from 'node:fs';
+import { stripTypeScriptTypes } from 'node:module';
 import { fileURLToPath } from 'node:url';
 import { cachedDataVersionTag, deserialize, serialize } from 'node:v8';
 import { compileFunction, Script } from 'node:vm';
@@ -12,7 +13,7 @@ import { COMPILER_CODE, type Transpiled, transpilationOf } from '../../../suppor
 import type { Loader } from '../../../support/modules/resolve.ts';
 import { asyncModuleError } from './esm/source-module.ts';
 import { HOST, type ModuleInterface, TRANSLATE_CODE, translateModule } from './esm/translate.ts';
-import { IMPORT_FUNCTION, instrument, INSTRUMENT_CODE } from './instrument.ts';
+import { IMPORT_FUNCTION, IMPORT_META, instrument, INSTRUMENT_CODE } from './instrument.ts';
 import { readRealFile } from './read-files.ts';
 
 /** Globals that each module gets as variables of its own process. */
@@ -21,7 +22,7 @@ export const BOUND_GLOBALS = ['process', 'globalThis', 'global', 'Reflect'] as c
 export const MODULE_WORK_MICROS = 500;
 const IMPORT_NOW = 'jitiImportNow';
 const COMMONJS_VARIABLES = ['exports', 'require', 'module', '__filename', '__dirname'];
-const PARAMETERS = `${COMMONJS_VARIABLES.join()},${IMPORT_FUNCTION},${IMPORT_NOW},jitiESMResolve`;
+const PARAMETERS = `${COMMONJS_VARIABLES.join()},${IMPORT_FUNCTION},${IMPORT_NOW},jitiESMResolve,${IMPORT_META}`;
 /** Detects a decorated property in jiti's output. Such code needs a Babel plugin that jiti lacks. */
 const DECORATED_PROPERTY = /_initializerWarningHelper\(|Definitely assigned fields cannot be initialized/;
 
@@ -135,7 +136,8 @@ function translate(
   rules: CompileOptions['rules'],
   transpiled: Transpiled | undefined,
 ): Translation {
-  const code = transpiled?.code ?? source;
+  const isStripped = transpiled === undefined && rules === 'node' && isTypeScript(file);
+  const code = isStripped ? stripTypeScriptTypes(source) : (transpiled?.code ?? source);
   const format = transpiled?.format ?? (isTypeScript(file) ? 'module' : formatOf(source, file, rules));
   if (format === 'commonjs')
     return { script: instrument(code, false), isEsm: false, isAsync: false, isPlain: transpiled === undefined };

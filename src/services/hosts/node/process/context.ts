@@ -7,6 +7,7 @@ import type {
   SocketCounts,
 } from '../../../definition/nodes/node-implementation.ts';
 import type { LogWatcher } from '../../../definition/servers/log-watcher.ts';
+import type { ServiceError } from '../../../definition/tests/service-error.ts';
 import type { TcpStack } from '../../tcp/stack.ts';
 
 export interface Cancellable {
@@ -75,8 +76,9 @@ export interface ProcessContext {
   /**
    * Call this when code uses a feature that can't be simulated. It fails the run with the caller's stack, ends the
    * process, and throws.
+   * @param Failure the class of the run's error. Default: `NotSimulatedError`.
    */
-  abort(problem: string): never;
+  abort(problem: string, Failure?: typeof ServiceError): never;
 }
 
 // The running process. One variable is enough, because each event belongs to a single process and runs all its promise

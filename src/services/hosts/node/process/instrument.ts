@@ -7,7 +7,10 @@ import { JOB_STEPS, STEP_FUNCTION } from './steps.ts';
 /** The function that replaces `import()`. jiti's output uses the same name. */
 export const IMPORT_FUNCTION = 'jitiImport';
 
-const MAY_NEED_CHANGES = /\b(?:while|for|import|then|catch|finally)\s*\(|\bawait\b/;
+/** The variable that replaces `import.meta` in a script. jiti rewrites only some of its uses. */
+export const IMPORT_META = 'jitiImportMeta';
+
+const MAY_NEED_CHANGES = /\b(?:while|for|import|then|catch|finally)\s*\(|\bawait\b|\bimport\.meta\b/;
 const CHAINING_METHODS = new Set(['then', 'catch', 'finally']);
 /** This module's URL, for use in cache keys. */
 export const INSTRUMENT_CODE: string = import.meta.url;
@@ -21,14 +24,22 @@ export interface Edit {
 
 /**
  * Instruments a script to count steps for every loop iteration and promise job. An endless loop then throws with a
- * stack trace, at the same point in every replay. Also redirects `import()`. Line numbers are preserved.
+ * stack trace, at the same point in every replay. Also redirects `import()` and `import.meta`. Line numbers are preserved.
  * @param isAsync whether top-level `await` is allowed
  * @throws SyntaxError with a `loc` field
  */
 export function instrument(source: string, isAsync: boolean): string {
   if (!MAY_NEED_CHANGES.test(source)) return source;
-  const program = parse(source, { allowReturnOutsideFunction: true, allowAwaitOutsideFunction: isAsync });
-  return applyEdits(source, stepEdits(walkTree(program)));
+  const nodes = walkTree(
+    parse(source, {
+      allowReturnOutsideFunction: true,
+      allowAwaitOutsideFunction: isAsync,
+      allowImportExportEverywhere: true,
+    }),
+  );
+  const metas = nodes.filter((node) => node.type === 'MetaProperty' && node.meta.name === 'import');
+  const metaEdits = metas.map(({ start, end }) => ({ position: start, length: end - start, text: IMPORT_META }));
+  return applyEdits(source, [...stepEdits(nodes), ...metaEdits]);
 }
 
 export function parse(source: string, options: Partial<Options>): Program {

@@ -15,7 +15,7 @@ import {
 } from './commonjs.ts';
 import { BOUND_GLOBALS, compileModule, MODULE_WORK_MICROS } from './compile.ts';
 import { outside, type ProcessContext } from './context.ts';
-import { EsmLoader, needsJiti } from './esm/esm-loader.ts';
+import { EsmLoader, importMetaOf, needsJiti } from './esm/esm-loader.ts';
 import type { SourceModule } from './esm/source-module.ts';
 
 /** The folder and the name of the installed package that contains a file. */
@@ -194,7 +194,9 @@ export class ModuleRegistry {
     };
     const { exports } = module;
     const require = requireOf(this.Module, module, this.#main);
-    const result = body.call(exports, exports, require, module, file, dirname(file), importLater, importNow, resolve);
+    const meta = isEsm || isTypeScript(file) ? importMetaOf(this.#process, file, resolve) : undefined;
+    const variables = [exports, require, module, file, dirname(file), importLater, importNow, resolve, meta];
+    const result = body.apply(exports, variables);
     if (isAsync) this.#track(module, result as Promise<unknown>);
     return result;
   }

@@ -207,8 +207,9 @@ export class NodeProcess implements ProcessContext, SimulatedProcess {
   uncaught(error: unknown, promise?: Promise<unknown>): void {
     if (!this.isAlive) return;
     const advice = this.#modules.adviceOnAddOn(error);
-    if (error instanceof ServiceError) return this.#fail(advice ?? error.message, error);
-    if (advice !== undefined) return this.#fail(`${advice}\n${formatUncaught(error)}`);
+    if (error instanceof NotSimulatedError) return this.#fail(NotSimulatedError, advice ?? error.message, error);
+    if (error instanceof ServiceError) return this.#fail(ServiceError, advice ?? error.message, error);
+    if (advice !== undefined) return this.#fail(NotSimulatedError, `${advice}\n${formatUncaught(error)}`);
     const events = this.builtin<EventEmitter>('process');
     try {
       if (promise !== undefined && events.emit('unhandledRejection', error, promise)) return;
@@ -235,15 +236,14 @@ export class NodeProcess implements ProcessContext, SimulatedProcess {
     throw ENDED;
   }
 
-  abort(problem: string): never {
+  abort(problem: string, Failure: typeof ServiceError = NotSimulatedError): never {
     const advice = this.#modules.adviceOnAddOn();
     const cause = advice === undefined ? problem : `${advice} Its loader failed: ${problem.split('. ')[0]}`;
-    if (this.isAlive) this.#fail(`${cause}.${applicationFrames()}`);
+    if (this.isAlive) this.#fail(Failure, `${cause}.${applicationFrames()}`);
     throw ENDED;
   }
 
-  #fail(message: string, cause?: Error): void {
-    const Failure = cause === undefined || cause instanceof NotSimulatedError ? NotSimulatedError : ServiceError;
+  #fail(Failure: typeof ServiceError, message: string, cause?: Error): void {
     this.machine.fail(new Failure(`${this.machine.host.name}: ${message}`, { cause }));
     this.#end(false);
     exhaustSteps();

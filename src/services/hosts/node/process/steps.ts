@@ -1,3 +1,4 @@
+import { NotSimulatedError, ServiceError } from '../../../definition/tests/service-error.ts';
 import { currentProcess } from './context.ts';
 
 /** Name of the global function that instrumented code calls; see `instrument`. */
@@ -15,6 +16,8 @@ export const CALL_STEPS = 2_000;
 /** `remaining` counts down to the next check. `reserve` is the rest of the event's step budget. */
 let remaining = 0;
 let reserve = 0;
+/** Whether the process has read a clock since the last check. */
+let readsClock = false;
 let reportProgress: (() => void) | undefined;
 
 /** Sets a function that is called regularly while an event takes many steps. */
@@ -26,6 +29,7 @@ export function onLongComputation(listener: () => void): void {
 export function resetSteps(maxSteps: number = DEFAULT_MAX_STEPS): void {
   remaining = Math.min(maxSteps, LONG_STEPS);
   reserve = maxSteps - remaining;
+  readsClock = false;
 }
 
 /** Makes every later step of this event throw, so that a `catch` block can't keep an exited process running. */
@@ -49,10 +53,18 @@ function check(): void {
       `endless loop: one event took more than ${maxSteps} steps. ` +
         'Time stands still during an event, so code that waits must use a timer' +
         (entry === undefined ? '' : '. If the work is finite, raise the node\'s "maxSteps" option'),
+      // Only a loop that waits for the clock would end in a real process.
+      readsClock ? NotSimulatedError : ServiceError,
     );
   resetSteps(reserve + remaining);
   process.machine.noteLimit('node-computation');
   reportProgress?.();
+}
+
+/** Counts a read of a clock, so that busy-waiting is detected quickly. */
+export function stepForClock(): void {
+  readsClock = true;
+  step(JOB_STEPS);
 }
 
 /** Counts a write by its size. An endless writer must be stopped before memory runs out. */

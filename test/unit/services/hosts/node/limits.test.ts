@@ -12,7 +12,6 @@ const TRIGGERS: Readonly<Record<string, readonly [program: string, options?: Run
   'node-options': [``, { process: { env: { NODE_OPTIONS: '--require ./tracing.js' } } }],
   'node-measurements': [`process.memoryUsage()`],
   'node-shared-objects': [`BigInt.prototype.toJSON = String`],
-  'node-vm-context': [`require('vm').runInNewContext('1')`],
   'node-openssl-random': [
     `require('crypto').createSign('sha256').sign({ format: 'jwk', key: ${JSON.stringify(KEY)} })`,
   ],

@@ -104,7 +104,7 @@ export class FileHandle extends EventEmitter {
   }
 
   readableWebStream({ autoClose = false }: { autoClose?: boolean } = {}): unknown {
-    return Readable.toWeb(this.createReadStream({ autoClose }));
+    return Readable.toWeb(this.createReadStream({ autoClose }), { type: 'bytes' });
   }
 
   async #closeWhenIdle(): Promise<unknown> {

@@ -4,7 +4,7 @@ import realFs from 'node:fs';
 import { promisify } from 'node:util';
 import type { ProcessContext } from '../../process/context.ts';
 import { checkType } from '../node-errors.ts';
-import { copyModule, refusals } from '../patch.ts';
+import { copyModule } from '../patch.ts';
 import { optionsOf, pathOf } from './arguments.ts';
 import { FileHandle, TRANSFERS, withBufferFirst } from './file-handle.ts';
 import { FileSystem } from './file-system.ts';
@@ -14,10 +14,6 @@ import { copyOperations } from './operations/copying.ts';
 import { Dir, listingOperations } from './operations/listing.ts';
 import { nameOperations } from './operations/names.ts';
 import type { FileOperations } from './steps.ts';
-
-const ADVICE = 'Turn the feature off, or swap out its module with the "replace" option of node()';
-/** The exports that never touch a disk. */
-const HARMLESS = /^(constants|Stats|Dirent|_toUnixTimestamp|[FRWX]_OK)$/;
 
 type Callable = (...args: unknown[]) => unknown;
 type Functions = Record<string, Callable>;
@@ -30,16 +26,6 @@ function operationsOf(system: FileSystem, form: Form): FileOperations {
     ...listingOperations(system),
     ...copyOperations(system),
   };
-}
-
-/** Stubs out every function of a real module, so that one we haven't replaced can never reach the real disk. */
-function refuseAll(process: ProcessContext, name: string, real: object): object {
-  return refusals(
-    process,
-    name,
-    Object.keys(real).filter((key) => !HARMLESS.test(key)),
-    ADVICE,
-  );
 }
 
 function blockingFunctions(system: FileSystem, nativeRealpath: FileOperations[string]): Functions {
@@ -140,7 +126,6 @@ export function createFs(process: ProcessContext): object {
   const system = new FileSystem(process);
   const promised = operationsOf(system, 'promise');
   const fs = copyModule(realFs, {
-    ...refuseAll(process, 'fs', realFs),
     ...blockingFunctions(system, promised['realpath']!),
     ...callbackFunctions(system, promised['realpath']!),
     // Node has no `lchmod` on Linux, and packages check whether it exists.
@@ -157,10 +142,6 @@ export function createFs(process: ProcessContext): object {
     FileWriteStream: WriteStream,
     createReadStream: (path: unknown, options: unknown) => ReadStream(path, options),
     createWriteStream: (path: unknown, options: unknown) => WriteStream(path, options),
-    promises: {
-      ...refuseAll(process, 'fs.promises', realFs.promises),
-      ...promiseFunctions(system, promised, fs),
-      constants: realFs.constants,
-    },
+    promises: { ...promiseFunctions(system, promised, fs), constants: realFs.constants },
   });
 }

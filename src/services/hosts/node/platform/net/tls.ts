@@ -1,7 +1,7 @@
 // TLS is not simulated. A secure socket claims to be encrypted, but sends its bytes in the clear.
 import net from 'node:net';
 import type { ProcessContext } from '../../process/context.ts';
-import { copyModule, refusals } from '../patch.ts';
+import { copyModule } from '../patch.ts';
 import { normalizeArguments } from './sockets.ts';
 
 function markSecure(socket: net.Socket): net.Socket {
@@ -43,7 +43,6 @@ export function createTls(process: ProcessContext, real: object): object {
     return listener ? server.on('secureConnection', listener) : server;
   }
   return copyModule(real, {
-    ...refusals(process, 'tls', ['TLSSocket'], 'Use tls.connect or tls.createServer'),
     connect: (...args: unknown[]) => connectSecurely(process, args),
     createServer,
     Server: createServer,

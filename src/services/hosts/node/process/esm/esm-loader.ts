@@ -1,12 +1,13 @@
-import { createRequire, isBuiltin } from 'node:module';
+import { isBuiltin } from 'node:module';
 import { dirname, extname } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { moduleResolve } from 'import-meta-resolve';
 import { memoized } from '../../../../../support/memoized.ts';
-import { isTypeScript } from '../../../../support/modules/project.ts';
+import { isModuleFile, isTypeScript } from '../../../../support/modules/project.ts';
 import { usesProjectCompiler } from '../../../../support/modules/project-compiler.ts';
 import { resolveAsTypeScript, TYPESCRIPT_HOOK } from '../../../../support/modules/resolve.ts';
 import { File } from '../../../files/inode.ts';
+import { realBuiltin } from '../../platform/builtins.ts';
 import { mountOf } from '../../platform/fs/mount.ts';
 import { codedError } from '../../platform/node-errors.ts';
 import { moduleSource } from '../commonjs.ts';
@@ -38,20 +39,22 @@ interface Target {
 
 const CONDITIONS = new Set(['node', 'import', 'module-sync', 'node-addons']);
 
-/**
- * Returns a built-in module's export names. The names for `domain` are hard-coded, because loading it would alter every
- * event emitter in the thread.
- */
-const builtinNames = memoized((url: string) =>
-  url === 'node:domain'
-    ? ['Domain', 'active', 'create', 'createDomain']
-    : Object.keys(createRequire(import.meta.url)(url) as object),
-);
+const builtinNames = memoized((url: string) => Object.keys(realBuiltin(url.slice('node:'.length))));
 
 /** Whether a file is TypeScript that `capcheck live` would load with jiti, not with the project's compiler. */
 export const needsJiti: (file: string) => boolean = memoized(
   (file: string) => isTypeScript(file) && !outside(() => usesProjectCompiler(file)),
 );
+
+/** The `import.meta` of a module. */
+export function importMetaOf(
+  { options }: ProcessContext,
+  file: string,
+  resolve: (specifier: string) => string,
+  url: string = pathToFileURL(file).href,
+): object {
+  return { __proto__: null, dirname: dirname(file), filename: file, main: file === options.entry, resolve, url };
+}
 
 /** The ES modules of one process, loaded by Node's rules. */
 export class EsmLoader {
@@ -60,6 +63,9 @@ export class EsmLoader {
   /** By URL. */
   readonly #records = new Map<string, ModuleRecord>();
   readonly #substitutes = new Set<string>();
+  /** Whether TypeScript is loaded as by Node itself, which only strips the types of an ES module. */
+  #stripsTypes = true;
+  #hasTriedStripping = false;
 
   constructor(process: ProcessContext, registry: Registry) {
     this.#process = process;
@@ -67,12 +73,12 @@ export class EsmLoader {
   }
 
   async import(request: ModuleRequest, from: string): Promise<Exports> {
-    return this.#run(this.#load(this.#resolve(request, from)));
+    return this.#run(this.#link(this.#resolve(request, from)));
   }
 
   /** Runs the main module, whose extension doesn't matter. */
   async importMain(file: string): Promise<unknown> {
-    const record = this.#load(fileTarget(file));
+    const record = this.#link(fileTarget(file));
     return record instanceof SourceModule ? this.#run(record) : record.evaluate();
   }
 
@@ -90,8 +96,26 @@ export class EsmLoader {
     for (const record of this.#records.values()) if (record instanceof ValueModule) record.sync();
   }
 
+  /**
+   * Loads a module and all that it imports, without running any. TypeScript that Node itself cannot load, because it has
+   * an enum or imports a type as a value, was written for a compiler. It is loaded again, by jiti's rules.
+   */
+  #link(target: Target): ModuleRecord {
+    const earlier = this.#records.size;
+    try {
+      const record = this.#load(target);
+      if (record instanceof SourceModule) record.link();
+      return record;
+    } catch (error) {
+      const added = [...this.#records.keys()].slice(earlier);
+      if (!this.#stripsTypes || !this.#hasTriedStripping) throw error;
+      for (const url of added) this.#records.delete(url);
+      this.#stripsTypes = false;
+      return this.#link(target);
+    }
+  }
+
   async #run(record: ModuleRecord): Promise<Exports> {
-    if (record instanceof SourceModule) record.link();
     // As in Node, modules run in a promise job. By then, asynchronous generators have stopped at their first `yield`.
     await Promise.resolve();
     await record.evaluate();
@@ -104,6 +128,8 @@ export class EsmLoader {
     const named = outside(() => replace?.(specifier, from, 'import'));
     if (named !== undefined) return this.#substitute(named);
     const target = this.#locate(specifier, from);
+    if (needsJiti(from) && target.url !== outside(() => resolveAsNode(specifier, from)).url)
+      throw new Error(`Node cannot resolve ${specifier} without a compiler`);
     const file = outside(() => replace?.(target.file, from, 'import'));
     if (file !== undefined) return this.#substitute(file);
     checkImport(target, attributes);
@@ -142,7 +168,11 @@ export class EsmLoader {
         this.#process.builtin(file.slice('node:'.length)),
         outside(() => builtinNames(file)),
       );
-    if (needsJiti(file) || TYPESCRIPT_HOOK.test(file)) return unchecked();
+    if (TYPESCRIPT_HOOK.test(file)) return unchecked();
+    if (needsJiti(file)) {
+      if (!this.#stripsTypes || !outside(() => isModuleFile(file))) return unchecked();
+      this.#hasTriedStripping = true;
+    }
     const isData = file.startsWith('data:');
     const source = isData ? textOfDataUrl(file) : moduleSource(this.#process, file);
     if (isJson(target)) return new ValueModule(isData ? JSON.parse(source) : registry.require(file));
@@ -159,15 +189,8 @@ export class EsmLoader {
 
   #instantiate({ url, file }: Target, { linking, isAsync, bind }: CompiledModule): SourceModule {
     this.#process.machine.addWork(MODULE_WORK_MICROS);
-    const { globals, options } = this.#process;
-    const meta = {
-      __proto__: null,
-      dirname: dirname(file),
-      filename: file,
-      ...('main' in import.meta && { main: file === options.entry }),
-      resolve: (specifier: string) => this.#locate(specifier, file, true).url,
-      url,
-    };
+    const { globals } = this.#process;
+    const meta = importMetaOf(this.#process, file, (specifier) => this.#locate(specifier, file, true).url, url);
     const record = new SourceModule({
       file,
       isAsync,
@@ -204,10 +227,12 @@ function fileTarget(file: string): Target {
  */
 const resolveImport: (specifier: string, from: string) => Target = memoized((specifier: string, from: string) => {
   const source = resolveAsTypeScript(specifier, from);
-  return source === undefined
-    ? targetOf(moduleResolve(specifier, pathToFileURL(from), CONDITIONS, false))
-    : fileTarget(source);
+  return source === undefined ? resolveAsNode(specifier, from) : fileTarget(source);
 });
+
+const resolveAsNode: (specifier: string, from: string) => Target = memoized((specifier: string, from: string) =>
+  targetOf(moduleResolve(specifier, pathToFileURL(from), CONDITIONS, false)),
+);
 
 function isJson({ file }: Target): boolean {
   return file.startsWith('data:') ? file.startsWith('data:application/json') : file.endsWith('.json');

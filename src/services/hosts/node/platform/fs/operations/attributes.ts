@@ -59,6 +59,9 @@ function statsOf(process: ProcessContext, inode: Inode, isBig: boolean): object 
     stats[`${name}Ms`] = isBig ? BigInt(micros) / 1000n : micros / 1000;
     if (isBig) stats[`${name}Ns`] = BigInt(micros) * 1000n;
     stats[name] = new Date(Math.round(Number(stats[`${name}Ms`])));
+    // Node's getter reads a private field.
+    const get = (): Temporal.Instant => new Temporal.Instant(BigInt(micros) * 1000n);
+    Object.defineProperty(stats, `${name}Instant`, { get, configurable: true });
   }
   return Object.setPrototypeOf(stats, isBig ? BIGINT_STATS : realFs.Stats.prototype) as object;
 }
