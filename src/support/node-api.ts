@@ -89,7 +89,7 @@ const ASSERT: Members = {
 };
 const DNS: Members = {
   pure: 'getDefaultResultOrder',
-  simulated: 'lookup resolve4 resolve6 Resolver getServers setServers setDefaultResultOrder promises',
+  simulated: 'lookup resolve4 resolve6 Resolver getServers setServers setDefaultResultOrder',
   refused: `lookupService reverse resolve resolveAny resolveCaa resolveCname resolveMx resolveNaptr resolveNs resolvePtr
     resolveSoa resolveSrv resolveTlsa resolveTxt`,
 };
@@ -176,7 +176,7 @@ export const MODULE_API: Readonly<Record<string, Members>> = {
   diagnostics_channel: {
     simulated: 'BoundedChannel Channel boundedChannel channel hasSubscribers subscribe tracingChannel unsubscribe',
   },
-  dns: DNS,
+  dns: { ...DNS, simulated: `${DNS.simulated} promises` },
   'dns/promises': DNS,
   domain: { pure: 'active _stack', refused: 'create createDomain Domain' },
   events: {

@@ -106,6 +106,11 @@ describe('failures', () => {
     );
   });
 
+  test('an endless loop that reads the clock, as one that collects garbage does', () => {
+    vi.stubEnv('CAPCHECK_MAX_STEP_SECONDS', '0.1');
+    expect(() => scenario('collecting')).toThrow('used 0.1 s of CPU time');
+  });
+
   test('a spin that no other thread ends', () => {
     expect(() => scenario('spin')).toThrow('has spun for 10 s');
   });

@@ -6,7 +6,14 @@ import type { System } from '../../definition/systems/system.ts';
 import { hasPassed } from '../../support/deadline.ts';
 import { inPlaceProber, type Prober, threadProber } from '../shrink/prober.ts';
 import { parseRedisUrl } from './bullmq/redis.ts';
-import { BATCHES_A_THREAD, type Executor, inPlaceExecutor, type LocalExecutor, type RunLimits, threadExecutor } from './executor.ts';
+import {
+  BATCHES_A_THREAD,
+  type Executor,
+  inPlaceExecutor,
+  type LocalExecutor,
+  type RunLimits,
+  threadExecutor,
+} from './executor.ts';
 
 /** Where runs are executed. */
 export interface ExecutorOptions {
@@ -47,7 +54,12 @@ export function localExecutor(
  * Like `localExecutor`, for a test whose first run already happened on this thread as a preflight. Worker threads start
  * only after that run's result is reported, since it may end the search.
  */
-export function executorAfterPreflight(catalog: Catalog, workers: number, runs: number, limits: RunLimits = {}): Executor {
+export function executorAfterPreflight(
+  catalog: Catalog,
+  workers: number,
+  runs: number,
+  limits: RunLimits = {},
+): Executor {
   const here = inPlaceExecutor(catalog.systems, undefined, limits.interrupt);
   const threads = Math.min(workers, runs - 1);
   if (threads <= 1) return here;
@@ -61,9 +73,7 @@ export function executorAfterPreflight(catalog: Catalog, workers: number, runs: 
       await first;
       // Yield, so that the caller can handle the first result and abort if it wants to.
       await setImmediate();
-      return signal.aborted
-        ? []
-        : (others ??= threadExecutor(catalog.modules, threads, limits)).perform(batch, signal);
+      return signal.aborted ? [] : (others ??= threadExecutor(catalog.modules, threads, limits)).perform(batch, signal);
     },
     close: async () => others?.close(),
   };

@@ -43,7 +43,11 @@ export class LostBatchError extends Error {
  *
  * @param interrupt abandons a run that doesn't end soon afterwards
  */
-export function inPlaceExecutor(systems: readonly System[], saving?: SaveOptions, interrupt?: AbortSignal): LocalExecutor {
+export function inPlaceExecutor(
+  systems: readonly System[],
+  saving?: SaveOptions,
+  interrupt?: AbortSignal,
+): LocalExecutor {
   return {
     width: 1,
     batchRuns: 1,

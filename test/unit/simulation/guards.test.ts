@@ -15,6 +15,13 @@ const FORBIDDEN: [string, () => unknown][] = [
   ['Intl', () => new Intl.DateTimeFormat('en').format()],
   ['WeakRef', () => new WeakRef({})],
   ['FinalizationRegistry', () => new FinalizationRegistry(() => undefined)],
+  ['Now', () => Temporal.Now.instant()],
+  ['timeout', () => AbortSignal.timeout(1)],
+  ['navigator', () => navigator.hardwareConcurrency],
+  ['sessionStorage', () => sessionStorage.getItem('a')],
+  ['File', () => new File([], 'a')],
+  ['BroadcastChannel', () => new BroadcastChannel('a')],
+  ['threadCpuUsage', () => process.threadCpuUsage()],
   ['hrtime', () => process.hrtime.bigint()],
   ['uptime', () => process.uptime()],
   ['cpuUsage', () => process.cpuUsage()],
@@ -43,6 +50,11 @@ function errorThrownBy(run: () => void): unknown {
 }
 
 describe('withGuards', () => {
+  test('leaves what is pure', () => {
+    const compute = () => Temporal.PlainDate.from('2030-01-31').add({ months: 1 }).day + new URL('http://a/b').pathname;
+    expect(withGuards(compute)).toBe('28/b');
+  });
+
   test.each(FORBIDDEN)('%s throws', (what, use) => {
     expect(() => withGuards(use)).toThrow(NondeterminismError);
     expect(() => withGuards(use)).toThrow(`${what.replace('Math.', '')} used inside a run`);

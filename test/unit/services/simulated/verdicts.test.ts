@@ -122,8 +122,7 @@ test('the first seed stands for the preflight run only if it works, and is not r
       return { history: historyOf(seed === 0 ? [OK] : calls), trace: undefined };
     });
     preflight.check(faultless, planOf(1));
-    preflight.run(planOf(1), {});
-    preflight.run(planOf(2), {});
+    for (const plan of [planOf(1), planOf(2)]) if (preflight.takeOutput(plan, {}) === undefined) seeds.push(plan.seed);
     return seeds;
   };
   expect(seedsRun([OK], planOf(0, 'check'))).toEqual([1, 2]);
@@ -138,7 +137,7 @@ test('an error of the first seed is kept, and no preflight run follows it after 
     throw new Error(`error of run ${++runs}`);
   });
   preflight.check({ seed: 0 } as Plan, { seed: 1 } as Plan, 0);
-  expect(() => preflight.run({ seed: 1 } as Plan, {})).toThrow('error of run 1');
+  expect(() => preflight.takeOutput({ seed: 1 } as Plan, {})).toThrow('error of run 1');
 });
 
 test('the scorecard shows each caveat once, and the reason for a vacuous result', () => {

@@ -8,6 +8,7 @@
 
 #include "deadline.h"
 #include "failure.h"
+#include "scheduler.h"
 #include "session.h"
 #include "signals.h"
 #include "stops.h"
@@ -68,8 +69,11 @@ void configure_watchdog(int64_t cpu_limit, bool interrupts) {
 
 void start_watchdog(void) {
   ASSERT(!is_in_step);
-  used_cpu = unchecked_time = 0;
-  has_baseline = false;
+  // A loop that now and then reads the clock, as for a garbage collection, ends each step without ever waiting.
+  if (!is_busy()) {
+    used_cpu = unchecked_time = 0;
+    has_baseline = false;
+  }
   is_in_step = true;
   if (!is_ticking) start_ticking();
 }

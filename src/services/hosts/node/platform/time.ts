@@ -75,7 +75,10 @@ function describe(process: ProcessContext, date: Date): [day: string, time: stri
   return [`${weekday} ${month} ${day} ${year}`, `${time} GMT${offset} (${zoneName(process, date.getTime(), 'long')})`];
 }
 
-export function withDefaults(process: ProcessContext, [locale = localeOf(process), options]: readonly unknown[]): unknown[] {
+export function withDefaults(
+  process: ProcessContext,
+  [locale = localeOf(process), options]: readonly unknown[],
+): unknown[] {
   const given = options as Intl.DateTimeFormatOptions | undefined;
   return [locale, { ...given, timeZone: given?.timeZone ?? zoneOf(process) }];
 }

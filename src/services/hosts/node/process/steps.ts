@@ -52,7 +52,9 @@ function check(): void {
     process.abort(
       `endless loop: one event took more than ${maxSteps} steps. ` +
         'Time stands still during an event, so code that waits must use a timer' +
-        (entry === undefined ? '' : '. If the work is finite, raise the node\'s "maxSteps" option'),
+        (entry === undefined
+          ? ''
+          : '. If the work is finite, raise "maxSteps" of node(), or use the engine "supervisor" for a Maelstrom program'),
       // Only a loop that waits for the clock would end in a real process.
       readsClock ? NotSimulatedError : ServiceError,
     );

@@ -37,7 +37,7 @@ test.for(Object.keys(NODE_LIMITS))('a run notes the limit %s', async (name, { sk
 });
 
 test.for([
-  `require('util').added = 1`,
+  `require('url').added = 1`,
   `require('querystring').escape = String`,
   `Buffer.prototype.toJSON = String`,
   `require('stream').setDefaultHighWaterMark(true, 1)`,

@@ -155,9 +155,9 @@ describe('code that cannot be simulated', () => {
     [`require('http2').connect('http://api')`, 'http2.connect cannot be simulated'],
     [`require('fs').watch('.')`, 'fs.watch cannot be simulated'],
     [`require('net').connect('/run/db.sock')`, 'the Unix socket /run/db.sock cannot be simulated'],
-    [`new (require('inspector/promises').Session)()`, 'inspector.Session cannot be simulated'],
+    [`new (require('inspector/promises').Session)()`, 'inspector.promises.Session cannot be simulated'],
     [`process.setUncaughtExceptionCaptureCallback(null)`, 'process.setUncaughtExceptionCaptureCallback cannot'],
-    [`new MessageChannel()`, 'real asynchronous work (MESSAGEPORT)'],
+    [`new MessageChannel()`, 'MessageChannel cannot be simulated'],
   ])('fails the run at %s, even if the program catches errors', async (call, message) => {
     const run = outputOf(`\ntry { ${call} } catch {}`);
     await expect(run).rejects.toThrow(`app: ${message}`);

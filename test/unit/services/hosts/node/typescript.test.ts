@@ -41,3 +41,43 @@ it('imports the index of a folder for a path that can only be a folder', async (
   });
   expect(output['app']).toEqual(['index index file']);
 });
+
+const ES_PACKAGE = { 'package.json': '{ "type": "module" }' };
+
+it('runs TypeScript that Node itself can load as Node does', async () => {
+  const { output } = await runPrograms({
+    ...ES_PACKAGE,
+    'app.ts': `import './lib/slow.ts'; import './lib/sibling.ts'; import { Store } from './lib/store.ts';
+      const store: Store | undefined = undefined;
+      console.log(typeof require, typeof __dirname);`,
+    'lib/slow.ts': `await new Promise((resolve) => setTimeout(resolve, 5)); console.log('slow');`,
+    'lib/sibling.ts': `console.log('sibling');`,
+    'lib/store.ts': `export class Store {} console.log('store');`,
+  });
+  expect(output['app']).toEqual(['sibling', 'store', 'slow', 'undefined undefined']);
+});
+
+it.each([
+  ['an enum', `import { size } from './lib/a.ts';`, 'enum Size { One = 1 } export const size = Size.One;'],
+  ['an import of a type', `import { size, Size } from './lib/a.ts';`, 'export type Size = 1; export const size = 1;'],
+  ['a path without its extension', `import { size } from './lib/a';`, 'export const size = 1;'],
+])('compiles TypeScript with %s, and runs each module once', async (_, imports, library) => {
+  const { output } = await runPrograms({
+    ...ES_PACKAGE,
+    'app.ts': `import './lib/first.ts'; ${imports} console.log(size, typeof __dirname);`,
+    'lib/first.ts': `console.log('first'); export {};`,
+    'lib/a.ts': library,
+  });
+  expect(output['app']).toEqual(['first', '1 string']);
+});
+
+it.each([ES_PACKAGE, {}])('has all of import.meta in %j', async (files) => {
+  const print = `const { main, url, filename } = import.meta;
+    console.log(main, import.meta.main, url === 'file://' + filename, import.meta['dirname'].length > 0);`;
+  const { output } = await runPrograms({
+    ...files,
+    'app.ts': `import './lib/a.ts'; ${print}`,
+    'lib/a.ts': `${print} export {};`,
+  });
+  expect(output['app']).toEqual(['false false true true', 'true true true true']);
+});
