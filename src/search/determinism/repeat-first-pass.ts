@@ -21,7 +21,7 @@ function mustRepeat(system: System): boolean {
  *
  * @param repeater performs the second run
  */
-export function repeatingFirstPass(systems: readonly System[], executor: Executor, repeater = executor): Executor {
+export function repeatingFirstPass(systems: readonly System[], executor: Executor, repeater: Executor = executor): Executor {
   const unproven = new Set(systems.filter(mustRepeat).map(({ name }) => name));
   return {
     ...executor,
