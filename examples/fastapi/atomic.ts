@@ -7,6 +7,8 @@ import service, { fixed as fixedService } from './points.ts';
 export const buggy = defineTest({
   name: 'fastapi-atomic',
   nodes: service.definition.nodes,
+  // Needed only for live runs on a machine without network namespaces, such as macOS.
+  unconfined: 'network',
   workload: workloads.atomic({
     add: ({ caller }) => http.post(`http://gateway:3000/points?amount=${5 + caller}`),
   }),

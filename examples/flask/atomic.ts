@@ -7,6 +7,8 @@ import service, { fixed as fixedService } from './shop.ts';
 export const buggy = defineTest({
   name: 'flask-atomic',
   nodes: service.definition.nodes,
+  // Needed only for live runs on a machine without network namespaces, such as macOS.
+  unconfined: 'network',
   workload: workloads.atomic({
     charge: ({ pick }) =>
       http.post(

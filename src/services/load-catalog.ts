@@ -13,10 +13,10 @@ import { flagOf } from '../history/text/plain-text.ts';
 import { ModuleError } from '../support/errors.ts';
 import { withoutExperiments } from './atomicity/plan.ts';
 import { contentOf, type DefinedTest, defineTest, isDefinedTest } from './definition/tests/define-test.ts';
-import { hasPrograms, isAtomic, type TestContent, type TestOverrides } from './definition/tests/test.ts';
+import { hasPrograms, isAtomic, type Test, type TestContent, type TestOverrides } from './definition/tests/test.ts';
 import { testArraysOf, withArrayMembers } from './definition/tests/test-arrays.ts';
 import type { TestDefinition } from './definition/tests/test-definition.ts';
-import { withSecrets } from './runs/with-secrets.ts';
+import { redactLoadingError, withSecrets } from './runs/with-secrets.ts';
 
 /** A test file, with the changes that flags make to its tests. Plain data. */
 export interface TestModule extends FileModule {
@@ -45,7 +45,7 @@ export interface TestModule extends FileModule {
  * @throws ModuleError if a file can't be loaded or has no valid systems
  */
 export function loadCatalog(modules: readonly (string | TestModule)[]): Promise<Catalog> {
-  return catalogOf(modules, { define, open });
+  return catalogOf(modules, { define, open }).catch(redactLoadingError);
 }
 
 function define({ definition }: TestModule): ModuleExports | undefined {
@@ -78,24 +78,28 @@ async function open(module: TestModule, given: ModuleExports): Promise<OpenedTes
 
 /** Chooses the runner of a test. Runners are loaded on demand, since most commands need none or one. */
 async function openTest(definition: TestContent, exportName: string, module: TestModule): Promise<System> {
-  const { asServiceTest, completeTest } = await import('./definition/tests/load-test.ts');
-  const { file, name, isLive = false, overrides = {}, options = {} } = module;
+  const { completeTest } = await import('./definition/tests/load-test.ts');
+  const { file, name, overrides = {}, options = {} } = module;
   const origin = { file: resolve(file), exportName, overrides };
   const test = completeTest({ ...definition, ...(name && { name }) }, origin);
-  if (!hasPrograms(test)) {
-    const describe = isLive
-      ? (await import('./live/live-system.ts')).liveSystem
-      : (await import('./simulated/service-system.ts')).serviceSystem;
-    const system = withSecrets({ ...describe(asServiceTest(test)), options }, test);
-    if (!isAtomic(test)) return withoutExperiments(system);
-    const page = { pageOf: (await import('./atomicity/page/experiments-page.tsx')).experimentsPageOf };
-    return { ...system, ...page };
-  }
+  const system = hasPrograms(test) ? await describePrograms(test, module) : await describeServices(test, module);
+  // Every test passes through here, so no runner can skip redaction.
+  const redacted = withSecrets({ ...system, options }, test);
+  if (!isAtomic(test)) return withoutExperiments(redacted);
+  const page = { pageOf: (await import('./atomicity/page/experiments-page.tsx')).experimentsPageOf };
+  return { ...redacted, ...page };
+}
+
+async function describeServices(test: Test, { isLive = false }: TestModule): Promise<System> {
+  const { asServiceTest } = await import('./definition/tests/load-test.ts');
+  const describe = isLive
+    ? (await import('./live/live-system.ts')).liveSystem
+    : (await import('./simulated/service-system.ts')).serviceSystem;
+  return describe(asServiceTest(test));
+}
+
+async function describePrograms(test: Test, { definition, engines }: TestModule): Promise<System> {
   const { maelstromSystem } = await import('./maelstrom/maelstrom-system.ts');
-  const label = (setting: string): string => (module.definition ? flagOf(setting) : `"maelstrom.${setting}"`);
-  const system = maelstromSystem(
-    { ...test, flagDefinition: module.definition, recordedEngines: module.engines },
-    label,
-  );
-  return withoutExperiments({ ...system, options });
+  const label = (setting: string): string => (definition ? flagOf(setting) : `"maelstrom.${setting}"`);
+  return maelstromSystem({ ...test, flagDefinition: definition, recordedEngines: engines }, label);
 }

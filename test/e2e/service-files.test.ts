@@ -123,3 +123,15 @@ test.each([
   expect(section).not.toMatch(/diary|notes/);
   expect(out.includes("fileSystem: 'ordered'")).toBe(isAdvised);
 });
+
+test('a real CommonJS process keeps the whole of require, and ignores a loader that it installs', () => {
+  const cwd = writeProject({
+    ...DECORATED,
+    ...TYPESCRIPT,
+    'app.ts': `require('ts-node/register');
+      console.log(require.main === module, __filename in require.cache, require('./other.js'), require.resolve('lib').slice(-8));`,
+    'other.js': `module.exports = require('./lib/types').Role.Admin;`,
+  });
+  const args = ['--import', resolve('dist/services/live/typescript/register.js'), 'app.ts'];
+  expect(execFileSync(process.execPath, args, { cwd, encoding: 'utf8' })).toBe('true true admin index.ts\n');
+});

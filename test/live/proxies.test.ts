@@ -32,10 +32,22 @@ test.for([5432, 15_432, 'socket'])(
 );
 
 test('without namespaces, no command starts beside a store of the machine', async (context) => {
-  const output = await besideNeighbours(context, 'migrating', [5432], 'none');
+  const output = await besideNeighbours(context, 'migrating', [5432], 'network');
   expect(output).toMatch(/not started, because a server is listening on port 5432.*unconfined: true/);
   expect(output).not.toContain('was visited');
-  expect(await besideNeighbours(context, 'fixed-port', [], 'none')).toContain('saw KeyError;');
+  expect(await besideNeighbours(context, 'fixed-port', [], 'network')).toContain('saw KeyError;');
+});
+
+test('without namespaces, no command starts by default, since a store may be anywhere', async (context) => {
+  const output = await besideNeighbours(context, 'migrating', [15_432], 'none');
+  expect(output).toMatch(/not started, because without network namespaces.*unconfined: 'network'/);
+  expect(output).not.toContain('was visited');
+});
+
+test('a Node service cannot reach a store of the machine on a high port', async (context) => {
+  const output = await besideNeighbours(context, 'high-port', [54_322], 'none');
+  expect(output).toContain('saw ECONNREFUSED;');
+  expect(output).not.toContain('was visited');
 });
 
 test('only connections of this user may use the gateway to an existing server', async ({ skip, onTestFinished }) => {

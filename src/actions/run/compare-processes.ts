@@ -1,6 +1,7 @@
 import type { Catalog } from '../../definition/catalog.ts';
 import type { PlanRequest } from '../../definition/plan.ts';
-import { capabilitiesOf } from '../../definition/systems/look-up.ts';
+import { Redactor } from '../../definition/secrets/redactor.ts';
+import { capabilitiesOf, systemNamed } from '../../definition/systems/look-up.ts';
 import { describeNondeterminism, describePair } from '../../report/reporters/text/determinism-text.ts';
 import { replayCommand } from '../../report/reporters/text/reproduce.ts';
 import { EXIT_INTERNAL, type Terminal } from '../../report/terminal.ts';
@@ -36,12 +37,13 @@ export async function compareProcesses(
   };
   for (const other of [options.nodeBinary ?? process.execPath, ...others]) {
     const nodes = [process.execPath, other] as const;
-    const differing = await proveDeterminism(requests, {
+    const problems = await proveDeterminism(requests, {
       modules: catalog.modules,
       nodes,
       nodeFlags: process.execArgv,
       ...(mayDiverge && { mayDiverge, onPair }),
     });
+    const differing = problems.map((problem) => withoutSecrets(catalog, problem));
     found.push(...differing);
     if (options.json !== true)
       print(catalog, requests, differing, others.includes(other) ? other : undefined, terminal);
@@ -54,6 +56,11 @@ export async function compareProcesses(
   else if (tried.length === 0 && !mayDiverge)
     terminal.out(`no other Node found on the PATH (${OTHER_NODES.join(', ')}): tested with ${process.version} only\n`);
   return found.length === 0 ? 0 : EXIT_INTERNAL;
+}
+
+function withoutSecrets({ systems }: Catalog, problem: Nondeterminism): Nondeterminism {
+  const { secrets } = systemNamed(systems, problem.request.system);
+  return secrets === undefined ? problem : new Redactor(secrets).learn(problem).redact(problem);
 }
 
 function print(

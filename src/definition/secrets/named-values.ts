@@ -1,7 +1,7 @@
 // Finds name-value pairs in free text: URLs, headers, logs, JSON fragments, SQL and Redis commands.
 import { exists, hasFlag } from '@ioredis/commands';
 import { keyPositionsOf } from '../../support/redis-keys.ts';
-import { type NamedValue, UNKNOWN_COLUMN } from './secret-names.ts';
+import { looksRandom, type NamedValue, UNKNOWN_COLUMN } from './secret-names.ts';
 
 const MAX_NESTED_LENGTH = 8192;
 const MAX_DEPTH = 16;
@@ -35,6 +35,16 @@ const SQL_ROW = /\(([\w", ]+)\)=\(([^)]*)|Failing row contains \((.*?)(?:\)\.|$)
 /** A URL without a password may have a key in place of its user. */
 const URL_LOGIN = /:\/\/[^\s:/@]*:([^\s/"']+)@|https?:\/\/([\w-]+)@/dg;
 const PRIVATE_KEY = /-----BEGIN [A-Z ]*PRIVATE KEY-----((?:(?:\\[rn]|[\s'"]| \+(?=\s))+[\w+/=]{8,})+)/dg;
+/** Matches a sentence, such as `the password is a` or `Invalid API key provided: a`. */
+const SENTENCE = new RegExp(
+  String.raw`\b(pass(?:word|phrase)|secret|token|(?:api|access|secret|private) key)(?: (?:is|was|provided|given|received):? ['"\x60]?|: | ['"\x60]| (?=[\w.-]{20}))(?=(${BARE}?)\.?(?:[\s"'\x60\\,;&<>()[\]{}]|$))`,
+  'dgi',
+);
+/** Matches a part of a path or of a Redis key after one that says what it is, as in `/reset-password/a` or `sess:a`. */
+const SEGMENT = /(?<![a-z])(?:sess(?:ion)?|token|password|secret|api[_-]?key)s?[/:]([\w.=-]+)/dgi;
+/** Matches OAuth's authorization code. */
+const CODE = /[?&]code=([\w.%/-]+)/dg;
+const MYSQL_PASSWORD = /\b(?:mysql|mariadb)[\w-]* (?:\S+ ){0,16}?-p['"]?([^\s'"]+)/dg;
 /** Matches a name up to the bracket of its object, array, list or function call. */
 const OPENING = new RegExp(
   String.raw`${NAME}(?:( ?:\s*| ?=> ?)|${COMPARED})(?:[\w.]+|any |all |[\w.]+ (?=[[{]))?(?<!\)=)(?=[([{])`,
@@ -55,6 +65,9 @@ const SQL_TOKEN = /'([^']*(?:''[^']*)*)'?|[(),]|[^\s'(),]+/dg;
  */
 const PROSE = /^(?=.{0,24}$)(?:[a-z_.:*?-]*(?:[A-Z][a-z_.:-]{2,})*|[A-Z_]+|\$\d+)$/;
 
+/** In a sentence, a word is taken for a value only if it is long, and has a letter and a digit. */
+const GENERATED = /^(?=.*\d)(?=.*[a-z])[^=]{8,}=*$/i;
+
 /** An HTTP request, such as `GET /token`, is not a command. */
 const VERB = /(?<!\S)[A-Z_]{3,}(?= [^/])/g;
 /** A quoted argument may be JSON, whose own quotes are not escaped. */
@@ -68,6 +81,8 @@ export function findNamedValues(text: string, isSensitive: (name: string) => boo
       isSensitive(match[1]!) ? namedAt(match[1]!, match.indices!.slice(2).find(Boolean)!) : [],
     );
   const isData = ({ start, end }: NamedValue): boolean => !PROSE.test(text.slice(start, end));
+  const isGenerated = ({ start, end }: NamedValue): boolean => GENERATED.test(text.slice(start, end));
+  const isRandom = ({ start, end }: NamedValue): boolean => looksRandom(text.slice(start, end));
   const sql = text.search(SQL);
   // In SQL, a word in double quotes or without quotes is a column, unless it is inside a string.
   const isValue = ({ start }: NamedValue): boolean =>
@@ -88,6 +103,10 @@ export function findNamedValues(text: string, isSensitive: (name: string) => boo
     ...[FLAG, BEARER, BARE_FIELD].flatMap(find).filter(isData),
     ...[...find(QUOTED_ASSIGNMENT), ...find(BARE_ASSIGNMENT).filter(isData)].filter(isValue),
     ...nested,
+    ...find(SENTENCE).filter(isData).filter(isGenerated),
+    ...findGroups(text, SEGMENT, 'token').filter(isRandom),
+    ...findGroups(text, CODE, 'token').filter(isRandom),
+    ...findGroups(text, MYSQL_PASSWORD, 'password'),
     ...findReportedValues(text),
     ...findPrivateKeys(text),
     ...(sql < 0
@@ -133,6 +152,10 @@ function* findPrivateKeys(text: string): Generator<NamedValue> {
   for (const key of text.matchAll(PRIVATE_KEY))
     for (const line of key[1]!.matchAll(/(?<!\\)[\w+/=]{8,}/dg))
       yield namedAt('private_key', line.indices![0]!, key.indices![1]![0]);
+}
+
+function findGroups(text: string, pattern: RegExp, name: string): readonly NamedValue[] {
+  return [...text.matchAll(pattern)].map(({ indices }) => namedAt(name, indices![1]!));
 }
 
 function namedAt(name: string, [start, end]: readonly [number, number], offset = 0): NamedValue {

@@ -3,11 +3,13 @@ import type { OutputLine } from '../../history/text/output-lines.ts';
 import { attempt } from '../../support/attempt.ts';
 import { partitionPoint } from '../../support/binary-search.ts';
 import { ErrorWithLogs } from '../error-with-logs.ts';
+import { findKeys } from './key-formats.ts';
 import { findNamedValues, findNestedValues, findRedisResults } from './named-values.ts';
 import {
   isDistinctive,
   isSecret,
   isSensitive,
+  looksRandom,
   mayNameSecret,
   MIN_SECRET_LENGTH,
   type NamedValue,
@@ -28,7 +30,7 @@ const VALUE_COLUMN = /^(?:value|item|member|\w+_value)$/;
 const ELLIPSIS = '…';
 const PLACEHOLDER: RegExp = /redacted0[\da-z]{13}/;
 /** The number of forms in `spellingsOf`. */
-const MAX_SPELLINGS = 8;
+const MAX_SPELLINGS = 11;
 
 export interface KeyedSecrets extends Secrets {
   /** Threads and commands that share this key agree on the placeholders. */
@@ -124,7 +126,8 @@ export class Redactor {
   }
 
   #findIn(text: string): readonly NamedValue[] {
-    return mayNameSecret(text, this.#listed) ? findNamedValues(text, (name) => isSensitive(name, this.#listed)) : [];
+    if (!mayNameSecret(text, this.#listed)) return findKeys(text);
+    return [...findNamedValues(text, (name) => isSensitive(name, this.#listed)), ...findKeys(text)];
   }
 
   #isSecret(name: string, value: string, isNested = false): boolean {
@@ -166,7 +169,12 @@ export class Redactor {
     const nearest = isNamed(outerName) ? outerName : above;
     let isChanged = false;
     const entries = Object.entries(fields).map(([field, value]) => {
-      const entry = [this.#mapText(field, pass), this.#map(value, nameOf(field), pass, nearest)] as const;
+      // A set of tokens may be an object that has them as its fields.
+      const hiddenField = nearest !== '' && looksRandom(field) ? this.#hide(field, nearest, pass, true) : undefined;
+      const entry = [
+        hiddenField ?? this.#mapText(field, pass),
+        this.#map(value, nameOf(field), pass, nearest),
+      ] as const;
       isChanged ||= entry[0] !== field || !Object.is(entry[1], value);
       return entry;
     });
@@ -326,5 +334,17 @@ function spellingsOf(secret: string): ReadonlySet<string> {
     secret.replaceAll(/\s+/g, ' '),
     Buffer.from(secret).toString('hex'),
     Buffer.from(secret).toString('base64'),
+    ...innerBase64Of(secret),
   ]);
+}
+
+/**
+ * What the Base64 of a longer text has of a secret. Base64 encodes groups of three bytes, so the secret's whole groups
+ * begin at one of its first three bytes.
+ */
+function innerBase64Of(secret: string): readonly string[] {
+  const bytes = Buffer.from(secret);
+  return [0, 1, 2]
+    .map((start) => bytes.toString('base64', start, bytes.length - ((bytes.length - start) % 3)))
+    .filter((spelling) => spelling.length >= MIN_SECRET_LENGTH);
 }

@@ -9,7 +9,7 @@ const FORM = '(?:hash|digest|salt|base|value|confirmation|encrypted|ciphertext|\
 const PASSWORD = new RegExp(`(?:password|passwd|passphrase|secret)${FORM}`);
 const KEY = '(?:api|access|secret|private|signing|encryption|session|auth|license|master)key';
 const TOKEN = new RegExp(
-  `(?:token|${KEY}|credential|authorization|bearer|cookie|jwt|salt|sessionid|sessiondata|(?:recovery|backup)code)s?${FORM}`,
+  `(?:token|${KEY}|key(?=hash|digest)|credential|authorization|bearer|cookie|jwt|salt|sessionid|sessiondata|(?:recovery|backup)code)s?${FORM}`,
 );
 /** Matches short and plural forms. `PWD` in capitals is the working directory. */
 const OTHER_TOKEN = /^(?:[Pp]ass|[Pp]wd)$|(?:[Pp]assword|PASSWORD|[Ss]ecret|SECRET)[Ss]$/;
@@ -21,13 +21,17 @@ const VARIABLE = /_(?:KEY|PASS|PWD)$/;
 /** Matches the ids at the end of a Redis key, as in `reset_token:17`. */
 const IDS_OF_KEY = /(?::(?:[^:\d]*\d[^:]*|\*)){1,3}$/;
 /** Every name above contains one of these fragments. URLs match too, since their passwords have no name. */
-const PART_OF_NAME = /pass|pwd|secret|token|key|credential|auth|bearer|cookie|jwt|salt|session|code|failing row|:\/\//i;
+const PART_OF_NAME =
+  /pass|pwd|secret|token|key|credential|auth|bearer|cookie|jwt|salt|sess|code|mysql|mariadb|failing row|:\/\//i;
 /** Numbers and times are not redacted, because checkers compute with them (fencing tokens, for example). */
 const NUMBER_OR_TIME = /^(?:-?[\d.]+|\d{4}-\d\d-\d\d[\d:.TZ +-]*)$/;
 const NO_VALUE = /^(?:|null|true|false|[?*…]|<\d+ bytes>)$/i;
 const WORD = /^[A-Z]?[a-z]{1,11}$/;
 /** Matches one or two plain words, such as `bcrypt`, `too_short` or `ACTIVE`. */
 const LABEL = /^(?:[A-Z$]?[a-z]{1,11}(?:[ _.-][a-z]{1,11})?|[A-Z]{1,11}(?:_[A-Z]{1,11})?)$/;
+const ONE_WORD = /^[\w+=.-][\w+/=.-]*$/;
+/** Longer than the words of names, and than the groups of a UUID. */
+const LONG_RUN = /[a-z\d]{16,}/gi;
 
 /** Makes `card_number`, `cardNumber` and `CARD-NUMBER` equal. */
 export function normalizeName(name: string): string {
@@ -37,6 +41,11 @@ export function normalizeName(name: string): string {
 /** Whether a value is unusual enough to redact wherever it appears. The password `postgres` is not. */
 export function isDistinctive(value: string): boolean {
   return value.length >= MIN_SECRET_LENGTH && !WORD.test(value);
+}
+
+/** Whether a value is one word with a long run of letters and digits, as generated keys are. */
+export function looksRandom(value: string): boolean {
+  return ONE_WORD.test(value) && (value.match(LONG_RUN) ?? []).some((run) => /\d/.test(run) && /[a-z]/i.test(run));
 }
 
 /** A quick test of whether text might contain a secret name. Most text does not. */

@@ -1,7 +1,6 @@
 // Keeps the processes of a run away from stores that it did not start, such as a developer's own.
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { isReadableFile } from '../../support/probe-file.ts';
+import { existsSync, readFileSync } from 'node:fs';
+import { readEnvFiles } from '../support/env-files.ts';
 import { runProgram } from '../support/processes.ts';
 import { canListen, isFree, LOOPBACK } from './proxies/ports.ts';
 import { STORE_SOCKET } from './proxies/redirect.ts';
@@ -29,8 +28,6 @@ const STORE_ADDRESS = new RegExp(
 const ROUTING_VARIABLE = /^((https?|all)_proxy|port)$/i;
 
 const MOUNT_TRIES = 3;
-
-const ENV_LINE = /^[ \t]*(?:export +)?(\w+) *= *["']?([^\s"'#].*)/gm;
 
 /** Removes the variables that locate a store, so that neither commands nor hooks inherit them. */
 export function forgetForeignStores(env: NodeJS.ProcessEnv): void {
@@ -76,11 +73,10 @@ export function findListeningStore(): string | undefined {
 
 /** Describes a variable in a `.env` file of the folder that locates a store, unless `env` overrides it. */
 export function findStoreInEnvFiles(folder: string, env: Readonly<Record<string, unknown>>): string | undefined {
-  const names = readdirSync(folder).filter((name) => /^\.env(?!.*\.(example|sample|template|dist)$)(\.|$)/.test(name));
-  for (const path of names.map((name) => join(folder, name)).filter(isReadableFile))
-    for (const [, name = '', value = ''] of readFileSync(path, 'utf8').matchAll(ENV_LINE)) {
+  for (const { path, env: variables } of readEnvFiles(folder))
+    for (const [name, value = ''] of Object.entries(variables)) {
       const locatesStore = STORE_LOCATION.test(name) || STORE_ADDRESS.test(value);
-      if (locatesStore && env[name] === undefined && !/^(sqlite|file)/.test(value)) return `${path} sets ${name}`;
+      if (locatesStore && env[name] === undefined && !/^(sqlite|file|$)/.test(value)) return `${path} sets ${name}`;
     }
   return undefined;
 }

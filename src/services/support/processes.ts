@@ -3,7 +3,8 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
 import { attempt } from '../../support/attempt.ts';
-import { findPackage } from './machine.ts';
+import { entryFile } from '../../support/package-files.ts';
+import { SERVICE_PROGRAMS } from './programs.ts';
 
 /**
  * Returns a command prefix that makes the kernel signal a child program when this process exits, for whatever reason.
@@ -34,7 +35,16 @@ export function killAfterThisProcess(pids: readonly number[], warning?: NodeJS.S
  */
 export function nodeArgv(file: string, ...imported: readonly string[]): readonly string[] {
   const hasTypeScript = [file, ...imported].some((path) => /\.[cm]?tsx?$/.test(path));
-  return [process.execPath, ...(hasTypeScript ? ['--import', findPackage('jiti/register')!] : []), file];
+  return [
+    process.execPath,
+    ...(hasTypeScript ? ['--import', entryFile(SERVICE_PROGRAMS.jitiRegister).href] : []),
+    file,
+  ];
+}
+
+/** Quotes words for a POSIX shell. */
+export function quoteForShell(...words: readonly (string | number)[]): string {
+  return words.map((word) => `'${String(word).replaceAll("'", `'\\''`)}'`).join(' ');
 }
 
 /**

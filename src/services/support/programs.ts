@@ -6,7 +6,7 @@ export const SERVICE_PROGRAMS = {
   processWorker: 'services/maelstrom/engines/real-time/process-worker',
   liveDriver: 'services/live/driver/main',
   typescriptRegister: 'services/live/typescript/register',
-  typescriptHooks: 'services/live/typescript/hooks',
+  jitiRegister: 'services/live/typescript/register-jiti',
   postgresFront: 'services/stores/postgres/front',
   storeGateway: 'services/stores/gateway/main',
   tlsFront: 'services/live/tls-front',

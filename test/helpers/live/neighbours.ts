@@ -14,7 +14,7 @@ export async function besideNeighbours(
   context: TestContext,
   variant: string,
   ports: readonly (number | string)[],
-  isolation: 'namespaces' | 'none' | 'unconfined' = 'unconfined',
+  isolation: 'namespaces' | 'none' | 'network' | 'unconfined' = 'unconfined',
 ): Promise<string> {
   const file = liveFixture('neighbours.ts');
   const missing = [...missingFor((await loadTests(file)).get(variant)!), ...(hasProgram('python3') ? [] : ['python3'])];

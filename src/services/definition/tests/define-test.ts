@@ -57,12 +57,12 @@ const COMMON_OPTIONS = {
     fits: (value) => typeof value === 'string' || typeof Object(value).generator === 'function',
   }),
   guarantees: is.anything,
+  secrets: is.anything,
 };
 /** The options of services that an atomicity test reads too. */
 const HOSTING_OPTIONS = {
   setup: is.function,
-  secrets: is.anything,
-  unconfined: is.boolean,
+  unconfined: is.either(is.boolean, is.oneOf(['network'])),
   timeoutMillis: is.positiveInteger,
   startTimeoutMillis: is.positiveInteger,
 };

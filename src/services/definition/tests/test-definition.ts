@@ -215,8 +215,11 @@ export interface TestDefinition<
   readonly recoveryMillis?: number;
   /** Extra secrets to redact from all results, or `false` to turn off redaction entirely. */
   readonly secrets?: Secrets | false;
-  /** Lets a live run without network namespaces start commands that could reach a store outside the test. */
-  readonly unconfined?: boolean;
+  /**
+   * Lets a live run without network namespaces start commands, which can then reach the real network. With `'network'`,
+   * it still refuses if it finds a store outside the test.
+   */
+  readonly unconfined?: boolean | 'network';
   /** Settings that apply only to live runs. */
   readonly live?: LiveSettings<NoInfer<Role>>;
   /** Settings that apply only to Maelstrom programs. */

@@ -92,14 +92,20 @@ function openPipes(): { read: number; write: number }[] {
   }
 }
 
-/** One server per thread. It exits when the thread does, since that closes its input. */
-let server: { readonly pid: number; readonly channel: Channel } | undefined;
+interface Connection {
+  readonly pid: number;
+  readonly channel: Channel;
+}
 
-function startServer(): NonNullable<typeof server> {
+/** One server per thread and command prefix. It exits when the thread does, since that closes its input. */
+const servers = new Map<string, Connection>();
+
+function startServer(prefix: readonly string[]): Connection {
   const path = buildSupervisor();
+  const [program, ...args] = [...prefix, path];
   const [to, from] = openPipes();
   // Detached, so that Ctrl+C does not reach the programs before capcheck has handled it.
-  const child = spawn(path, { stdio: [to!.read, from!.write, 'ignore'], detached: true, cwd: '/' });
+  const child = spawn(program, args, { stdio: [to!.read, from!.write, 'ignore'], detached: true, cwd: '/' });
   child.on('error', () => {}).unref();
   closeSync(to!.read);
   closeSync(from!.write);
@@ -116,8 +122,8 @@ function startServer(): NonNullable<typeof server> {
  *
  * @throws Error if the supervisor cannot be built or started
  */
-export function openChannel(): { readonly pid: number; readonly channel: Channel } {
-  const { pid, channel } = (server ??= startServer());
+export function openChannel(prefix: readonly string[]): Connection {
+  const { pid, channel } = servers.getOrInsertComputed(prefix.join(), () => startServer(prefix));
   try {
     channel.write(Buffer.alloc(1));
     const reply = channel.read(12);
@@ -127,7 +133,7 @@ export function openChannel(): { readonly pid: number; readonly channel: Channel
     channel.write(Buffer.alloc(1));
     return { pid: reply.readInt32LE(), channel: session };
   } catch (error) {
-    server = undefined;
+    servers.delete(prefix.join());
     channel.close();
     throw error;
   }

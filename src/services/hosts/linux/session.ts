@@ -17,6 +17,8 @@ export interface SessionOptions {
   /** Reports each stop of a thread. */
   readonly reportStops?: boolean;
   readonly onPath?: PathListener | undefined;
+  /** The command prefix under which the supervisor starts, for a session that will not be isolated. */
+  readonly prefix?: readonly string[] | undefined;
 }
 
 /** The machine that an isolated session shows to its processes. See `c/isolation.c`. */
@@ -66,8 +68,8 @@ export class SupervisorSession {
   #channel: Channel | undefined;
   #isIsolated = false;
 
-  constructor({ interrupt = false, reportStops = false, onPath }: SessionOptions = {}) {
-    ({ pid: this.#pid, channel: this.#channel } = openChannel());
+  constructor({ interrupt = false, reportStops = false, onPath, prefix = [] }: SessionOptions = {}) {
+    ({ pid: this.#pid, channel: this.#channel } = openChannel(prefix));
     this.#onPath = onPath;
     this.send({
       type: 'configure',

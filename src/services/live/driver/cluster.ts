@@ -50,7 +50,7 @@ import {
   type Test,
 } from '../../definition/tests/test.ts';
 import { AS_NOBODY, asNobody, spawnAsNobody } from '../../support/machine.ts';
-import { isBusy, processesWith, runProgram } from '../../support/processes.ts';
+import { isBusy, processesWith, quoteForShell, runProgram } from '../../support/processes.ts';
 import { within } from '../../support/within.ts';
 import { trustFor } from '../aliases.ts';
 import { ClockOffsets } from '../clocks.ts';
@@ -58,7 +58,6 @@ import { Migrations } from '../migrations/migrations.ts';
 import { adviceFor, describeForeign } from '../proxies/advice.ts';
 import { HOST_FILES } from '../proxies/host-files.ts';
 import { ProxyNetwork } from '../proxies/proxy-network.ts';
-import { quoteForShell } from '../remote/connection.ts';
 import { RemoteDisks } from '../remote/remote-disks.ts';
 import { RemoteMachine } from '../remote/remote-machine.ts';
 import { RemoteNetwork } from '../remote/remote-network.ts';
@@ -85,6 +84,8 @@ interface ClusterOptions {
   readonly gatewaySockets: Readonly<Record<string, string>>;
   /** Whether the run has a network namespace of its own. */
   readonly isIsolated: boolean;
+  /** See `DriverRequest`. */
+  readonly testLayers: readonly string[];
   readonly journal: DriverJournal;
   /** Called with an error that must end the run. */
   readonly onFailure: (error: unknown) => void;
@@ -105,6 +106,7 @@ export class NotReadyError extends Error {
 export class LiveCluster {
   readonly test: ServiceTest;
   readonly proxies: boolean;
+  readonly isIsolated: boolean;
   /** The layer that intercepts calls between servers. Used only in atomicity tests. */
   readonly calls: CallLayer;
   readonly hosts: readonly RunningHost[];
@@ -128,10 +130,11 @@ export class LiveCluster {
   constructor(
     test: ServiceTest,
     plan: Plan,
-    { proxies, gatewaySockets, isIsolated, journal, onFailure }: ClusterOptions,
+    { proxies, gatewaySockets, isIsolated, testLayers, journal, onFailure }: ClusterOptions,
   ) {
     this.test = test;
     this.proxies = proxies;
+    this.isIsolated = isIsolated;
     this.#journal = journal;
     this.#roles = startOrderOf(test);
     const has = (kind: FaultKind): boolean => plan.faults.some((fault) => fault.kind === kind);
@@ -139,7 +142,7 @@ export class LiveCluster {
     const { machines } = test.live;
     this.disks = machines
       ? new RemoteDisks(dirname(test.file), this.#machines, (name) => this.#commandsOf(name, true))
-      : new Disks(proxies ? 'folder' : has('power-loss') ? 'ext4' : 'tmpfs', dirname(test.file));
+      : new Disks(proxies ? 'folder' : has('power-loss') ? 'ext4' : 'tmpfs', dirname(test.file), { testLayers });
     for (const [name, settings] of Object.entries(machines ?? {}))
       this.#machines.set(name, new RemoteMachine(name, settings, join(this.disks.root, name), onFailure));
     const names = allHosts(test);

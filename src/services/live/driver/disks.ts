@@ -6,6 +6,7 @@ import { dirname, join, resolve } from 'node:path';
 import { canBecomeNobody, NOBODY } from '../../support/machine.ts';
 import { runProgram } from '../../support/processes.ts';
 import { makeTemporaryFolder } from '../../support/temporary-folder.ts';
+import { overlayOptions } from '../../support/user-files.ts';
 import { damageFolder, type DamageRequest, type FileDamage } from './file-damage.ts';
 
 /** Exists on every Linux system, so we don't need to create and remove a mount point. */
@@ -41,12 +42,20 @@ async function giveToNobody(folder: string): Promise<void> {
   await Promise.all(changes);
 }
 
+interface DiskOptions {
+  /** Where a disk of the type `folder` is created. */
+  readonly parent?: string;
+  /** The layers of the run's overlay on the test file's folder. Each host's own overlay adds one to them. */
+  readonly testLayers?: readonly string[];
+}
+
 /** One disk per host, holding the host's data folder and its changes to the test file's folder. */
 export class Disks {
   /** A folder that all hosts can read. */
   readonly root: string;
   readonly #type: DiskType;
   readonly #testDirectory: string;
+  readonly #testLayers: readonly string[];
   readonly #mebibytes = new Map<string, number>();
   readonly #hasView = new Set<string>();
   /** The most recently queued change to each disk. */
@@ -54,9 +63,9 @@ export class Disks {
 
   #preparedAtMillis = 0;
 
-  /** @param parent where a disk of the type `folder` is created */
-  constructor(type: DiskType, testDirectory: string, parent?: string) {
+  constructor(type: DiskType, testDirectory: string, { parent, testLayers = [] }: DiskOptions = {}) {
     this.#type = type;
+    this.#testLayers = testLayers;
     this.#testDirectory = testDirectory;
     this.root = type === 'folder' ? makeTemporaryFolder('capcheck-live-', parent ?? parentFolder()) : MEMORY;
     if (type !== 'folder') execFileSync('mount', ['-t', 'tmpfs', 'tmpfs', MEMORY]);
@@ -195,14 +204,14 @@ export class Disks {
   }
 
   /**
-   * Mounts the host's private overlay of the test folder. If overlays aren't supported, the host uses the real folder.
+   * Mounts the host's private overlay of the test folder. If overlays aren't supported, the host shares the run's view.
    */
   async #mountView(host: string): Promise<void> {
     if (this.#type === 'folder') return;
     const disk = this.#diskOf(host);
     mkdirSync(`${disk}.view`, { recursive: true });
-    const lower = this.#testDirectory.replaceAll(/[\\:,]/g, '\\$&');
-    const options = `lowerdir=${lower},upperdir=${disk}/changes,workdir=${disk}/work`;
+    const lower = this.#testLayers.map((layer) => layer.replaceAll(/[\\:,]/g, '\\$&')).join(':');
+    const options = `lowerdir=${lower},upperdir=${disk}/changes,workdir=${disk}/work,${overlayOptions()}`;
     await runProgram(['mount', '-t', 'overlay', '-o', options, 'overlay', `${disk}.view`]).then(
       () => this.#hasView.add(host),
       () => undefined,

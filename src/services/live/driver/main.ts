@@ -19,6 +19,7 @@ async function run({
   plan,
   proxies,
   foreignSockets,
+  testLayers,
   gatewaySockets,
   caveats,
 }: Extract<DriverRequest, { type: 'run' }>): Promise<Ending | undefined> {
@@ -30,7 +31,7 @@ async function run({
     if (isIsolated) await hideSockets(foreignSockets);
     const onFailure = (error: unknown): void => void end({ type: 'failed', message: messageOf(error) });
     journal.onFailure = onFailure;
-    cluster = new LiveCluster(test, plan, { proxies, gatewaySockets, isIsolated, journal, onFailure });
+    cluster = new LiveCluster(test, plan, { proxies, gatewaySockets, isIsolated, testLayers, journal, onFailure });
     await cluster.start();
     return await runLivePhases(test, plan, cluster, journal);
   } catch (error) {

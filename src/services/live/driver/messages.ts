@@ -13,6 +13,8 @@ export type DriverRequest =
       readonly proxies: boolean;
       /** The Unix sockets of the machine's own stores. Undefined if the driver has no namespaces of its own. */
       readonly foreignSockets: readonly string[] | undefined;
+      /** The layers of the overlay on the test file's folder; none if the driver has no namespaces. */
+      readonly testLayers: readonly string[];
       readonly gatewaySockets: Readonly<Record<string, string>>;
       readonly caveats: readonly string[];
     }

@@ -44,6 +44,7 @@ const INCIDENTAL =
 interface Hosts {
   readonly test: Test;
   readonly proxies: boolean;
+  readonly isIsolated: boolean;
   readonly network: LiveNetwork;
   readonly disks: Disks;
   host(name: string): RunningHost;
@@ -108,6 +109,7 @@ export class Migrations {
     const { test, disks, proxies } = this.#cluster;
     if (process.env['CAPCHECK_LIVE_CACHE'] === 'off') return 'CAPCHECK_LIVE_CACHE is off';
     if (test.live.machines !== undefined) return 'they run on another machine';
+    if (!this.#cluster.isIsolated) return 'without namespaces, each run has a new copy of the project';
     const obstacle = whyOrderPreventsCaching(test);
     if (obstacle !== undefined) return obstacle;
     const keys = [...this.#stores, ...this.#migrators].map(({ name, role }) =>

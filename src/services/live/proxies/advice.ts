@@ -11,6 +11,9 @@ export function describeForeign(host: string, address: string): string {
   return `${host} was blocked from connecting to ${address}, which is not part of the test. ${SERVER_ADVICE}`;
 }
 
+export const UNCONFINED_NETWORK =
+  "the run was not started, because without network namespaces nothing keeps a command from reaching the real network, or your own databases. If the test's commands and their configuration files name only the addresses that it gives them, add unconfined: 'network' to the test. See docs/reference/proxies.md.";
+
 export function describeExposure(way: string): string {
   return `the run was not started, because ${way}, and without network namespaces nothing keeps a command from reaching that store and migrating it. Stop the server, or override the variable in "env". If the test's commands use only the addresses that it gives them, add unconfined: true to the test. See docs/reference/proxies.md.`;
 }

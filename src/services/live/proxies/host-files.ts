@@ -7,7 +7,7 @@ import type { Routing } from './redirect.ts';
 export const HOST_FILES = 'CAPCHECK_HOST_FILES';
 
 /** Sent from the driver to a host's Node processes. */
-export interface RouteTable extends Pick<Routing, 'folder' | 'addresses'> {
+export interface RouteTable extends Pick<Routing, 'folder' | 'addresses' | 'earlierPorts'> {
   readonly address: string;
   /** Whether the driver may ask for the sources of writes. */
   readonly hasCalls: boolean;

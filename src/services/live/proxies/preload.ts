@@ -14,7 +14,7 @@ const IDLE_TICKS = 15;
 type Listen = (this: Server, address: string | null, port: number, family: number, ...rest: unknown[]) => void;
 
 function redirectClients(files: ProxiedFiles): void {
-  const { folder, addresses, address: own, guards } = files.readTable();
+  const { folder, addresses, earlierPorts, address: own, guards } = files.readTable();
   for (const [name, value] of Object.entries(guards))
     if (process.env[name] === value) Reflect.deleteProperty(process.env, name);
   const localPort = (port: number): number | undefined => {
@@ -29,6 +29,7 @@ function redirectClients(files: ProxiedFiles): void {
   redirectConnections({
     folder,
     addresses,
+    earlierPorts,
     localPort,
     remotePort: (address, port) => (address === own ? localPort(port) : files.readTable().routes[`${address}:${port}`]),
     onUnknown: (name) => report('unresolved', name),

@@ -21,13 +21,13 @@ import type { RunningHost } from '../driver/host.ts';
 import type { LiveDisturbance, LiveNetwork } from '../driver/network.ts';
 import type { SocketEndpoint } from '../driver/sockets.ts';
 import { deadDefaults, findListeningStore, findStoreInEnvFiles, STORE_PORTS } from '../foreign-stores.ts';
-import { ADDRESS_ADVICE, describeExposure, SERVER_ADVICE } from './advice.ts';
+import { ADDRESS_ADVICE, describeExposure, SERVER_ADVICE, UNCONFINED_NETWORK } from './advice.ts';
 import { HOST_FILES, ProxiedFiles, type RouteTable } from './host-files.ts';
 import { HostPorts } from './host-ports.ts';
 import { layOut, needsOwnAddress } from './layout.ts';
 import { abort, Pipe, type PipeServer } from './pipe.ts';
 import { listenAnywhere, listenNow, LOOPBACK, reservePort } from './ports.ts';
-import { redirectConnections } from './redirect.ts';
+import { redirectConnections, type Routing } from './redirect.ts';
 import { isFromThisUser, listSockets, type OwnedSocket, socketsFromProc } from './socket-table.ts';
 import { type AddressBook, translateArguments, translateEnvironment, translateStoreUrls } from './translate.ts';
 import { openWebProxy } from './web-proxy.ts';
@@ -95,6 +95,8 @@ export class ProxyNetwork implements LiveNetwork {
    */
   readonly #context = new AsyncResource('ProxyNetwork');
   #disturbances: readonly LiveDisturbance[] = [];
+  /** See `Routing.earlierPorts`. */
+  #earlierPorts: readonly number[] = [];
   #scanning: Promise<void> | undefined;
 
   /** @throws ServiceError if a fixed port is in use */
@@ -125,6 +127,9 @@ export class ProxyNetwork implements LiveNetwork {
 
   async open(): Promise<void> {
     if (this.#isExposed) refuseExposure(findListeningStore());
+    if (this.#isExposed && this.#options.test.unconfined !== 'network') throw new ServiceError(UNCONFINED_NETWORK);
+    const listeners = (await listSockets([])).filter(({ state }) => state === 'listening');
+    this.#earlierPorts = listeners.map(({ port }) => port);
     // Copy the preload script, since `nobody` may not be able to read it inside the package.
     copyFileSync(packageFile(`dist/${PRELOAD}.cjs`), this.#preload);
     for (const { files } of this.#members) {
@@ -224,9 +229,9 @@ export class ProxyNetwork implements LiveNetwork {
     return join(this.#options.disks.root, 'preload.cjs');
   }
 
-  get #names(): { readonly folder: string; readonly addresses: Readonly<Record<string, string>> } {
+  get #names(): Pick<Routing, 'folder' | 'addresses' | 'earlierPorts'> {
     const addresses = Object.fromEntries([...this.#named].map(([name, { address }]) => [name, address]));
-    return { folder: this.#options.disks.root, addresses };
+    return { folder: this.#options.disks.root, addresses, earlierPorts: this.#earlierPorts };
   }
 
   #member(name: string): Member {

@@ -14,6 +14,8 @@ export interface Routing {
   readonly folder: string;
   /** The address of each host name and alias. */
   readonly addresses: Readonly<Record<string, string>>;
+  /** The ports on which the machine's own servers listened before the run. Docker publishes stores on high ones. */
+  readonly earlierPorts: readonly number[];
   /** Returns the real port for a host's port, or undefined if nothing listens there. */
   remotePort(address: string, port: number): number | undefined;
   /** Like `remotePort`, for a port on `localhost`. */
@@ -72,8 +74,8 @@ export function redirectConnections(routing: Routing): void {
     const address = addresses.get(name);
     if (address !== undefined) return via(routing.remotePort(address, port)) ?? refused(`${name}:${port}`);
     // Allow ephemeral ports on localhost, since the service may have a helper process listening on one.
-    if (LOCAL.test(name))
-      return via(routing.localPort(port)) ?? (port >= FIRST_EPHEMERAL ? {} : foreign(`${name}:${port}`));
+    const mayBeHelper = port >= FIRST_EPHEMERAL && !routing.earlierPorts.includes(port);
+    if (LOCAL.test(name)) return via(routing.localPort(port)) ?? (mayBeHelper ? {} : foreign(`${name}:${port}`));
     if (isIP(name) !== 0) return foreign(`${name}:${port}`);
     routing.onUnknown(name);
     return failure('getaddrinfo', 'ENOTFOUND', name);

@@ -2,16 +2,12 @@ import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { PassThrough } from 'node:stream';
 import { packageFile } from '../../../support/package-files.ts';
+import { quoteForShell } from '../../support/processes.ts';
 import { within } from '../../support/within.ts';
 
 export const CONNECT_MILLIS = 20_000;
 const READY = /capcheck-ready (\d+)\n/;
 const MAX_ERROR_LENGTH = 2_000;
-
-/** Quotes words for a POSIX shell. */
-export function quoteForShell(...words: readonly (string | number)[]): string {
-  return words.map((word) => `'${String(word).replaceAll("'", `'\\''`)}'`).join(' ');
-}
 
 /**
  * Calls one agent.sh function on a remote machine.

@@ -6,7 +6,8 @@ import type { Requirement } from '../../definition/nodes/live-role.ts';
 import { describeMissing } from '../../definition/nodes/requirements.ts';
 import { roleOf, type Test } from '../../definition/tests/test.ts';
 import type { MachineSettings } from '../../definition/tests/test-definition.ts';
-import { CONNECT_MILLIS, quoteForShell } from './connection.ts';
+import { quoteForShell } from '../../support/processes.ts';
+import { CONNECT_MILLIS } from './connection.ts';
 
 /** A shell command, and what the machine lacks if the command fails. */
 type Probe = readonly [command: string, lack: string];

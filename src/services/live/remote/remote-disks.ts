@@ -5,10 +5,9 @@ import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import type { ProcessCommand } from '../../definition/nodes/live-role.ts';
 import { NOBODY } from '../../support/machine.ts';
-import { runProgram } from '../../support/processes.ts';
+import { quoteForShell, runProgram } from '../../support/processes.ts';
 import { Disks } from '../driver/disks.ts';
 import { damageFolder, type DamageRequest, type FileDamage } from '../driver/file-damage.ts';
-import { quoteForShell } from './connection.ts';
 import type { RemoteMachine } from './remote-machine.ts';
 
 /** This folder exists on Linux and macOS and, unlike /tmp, is on a real disk. */
@@ -35,7 +34,7 @@ export class RemoteDisks extends Disks {
     machines: ReadonlyMap<string, RemoteMachine>,
     commandsOf: (host: string) => readonly ProcessCommand[],
   ) {
-    super('folder', testDirectory, PARENT);
+    super('folder', testDirectory, { parent: PARENT });
     this.#directory = testDirectory;
     this.#machines = machines;
     this.#commandsOf = commandsOf;

@@ -3,9 +3,9 @@ import { EventEmitter } from 'node:events';
 import { buffer } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { MachineSettings } from '../../definition/tests/test-definition.ts';
-import { onEachLine } from '../../support/processes.ts';
+import { onEachLine, quoteForShell } from '../../support/processes.ts';
 import type { Helper, LiveMachine, ServerProcess, SpawnRequest } from '../driver/machine.ts';
-import { AgentConnection, quoteForShell } from './connection.ts';
+import { AgentConnection } from './connection.ts';
 
 const POLL_MILLIS = 1_000;
 /** A separate process sends the heartbeats, because a synchronous hook may block the driver for minutes. */

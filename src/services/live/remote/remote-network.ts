@@ -5,7 +5,7 @@ import type { RunningHost } from '../driver/host.ts';
 import { amountFor, dropRules, type LiveDisturbance, type LiveNetwork, replaceTable } from '../driver/network.ts';
 import type { SocketEndpoint } from '../driver/sockets.ts';
 import { resolveNames } from '../proxies/redirect.ts';
-import { quoteForShell } from './connection.ts';
+import { quoteForShell } from '../../support/processes.ts';
 import type { RemoteMachine } from './remote-machine.ts';
 
 /** The handle of our qdisc. `tc` won't add it to an interface that already has a custom qdisc. */

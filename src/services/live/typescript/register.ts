@@ -1,31 +1,32 @@
 // Preloaded into real processes, so that they compile TypeScript with the project's own compiler, just as simulated
 // processes do.
 import { readFileSync } from 'node:fs';
-import Module, { register } from 'node:module';
-import { entryFile } from '../../../support/package-files.ts';
+import { createRequire, registerHooks } from 'node:module';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+import { isTypeScript } from '../../support/modules/project.ts';
 import { resolveAsTypeScript, TYPESCRIPT_HOOK } from '../../support/modules/resolve.ts';
-import { SERVICE_PROGRAMS } from '../../support/programs.ts';
 import { transpile } from './transpile.ts';
 
-interface Loaded {
-  readonly filename?: string | null;
-  _compile(source: string, file: string, format?: string): void;
-}
+/** Stands for a loader that the program would install itself, such as that of ts-node. */
+const EMPTY_MODULE = 'capcheck:empty';
 
-const internals = Module as unknown as {
-  _extensions: Record<string, (module: Loaded, file: string) => void>;
-  _load(specifier: string, ...rest: unknown[]): unknown;
-  _resolveFilename(specifier: string, parent: Loaded | undefined, ...rest: unknown[]): string;
-};
-const load = internals._load.bind(Module);
-const resolve = internals._resolveFilename.bind(Module);
+const pathOf = (url = ''): string => (url.startsWith('file:') ? fileURLToPath(url) : '');
 
-internals._load = (specifier, ...rest) => (TYPESCRIPT_HOOK.test(specifier) ? {} : load(specifier, ...rest));
-internals._resolveFilename = (specifier, parent, ...rest) =>
-  resolveAsTypeScript(specifier, parent?.filename ?? '') ?? resolve(specifier, parent, ...rest);
-for (const extension of ['.ts', '.cts'])
-  internals._extensions[extension] = (module, file) => {
+// `require` tries these extensions for a path without one, and libraries look here for a TypeScript loader.
+const { extensions } = createRequire(import.meta.url);
+for (const extension of ['.ts', '.cts']) extensions[extension] = extensions['.js'];
+
+registerHooks({
+  resolve(specifier, context, next) {
+    if (TYPESCRIPT_HOOK.test(specifier)) return { url: EMPTY_MODULE, shortCircuit: true };
+    const file = resolveAsTypeScript(specifier, pathOf(context.parentURL));
+    return file === undefined ? next(specifier, context) : { url: pathToFileURL(file).href, shortCircuit: true };
+  },
+  load(url, context, next) {
+    if (url === EMPTY_MODULE) return { format: 'commonjs', source: '', shortCircuit: true };
+    const file = pathOf(url);
+    if (!isTypeScript(file)) return next(url, context);
     const { code, format } = transpile(file, readFileSync(file, 'utf8'));
-    module._compile(code, file, format);
-  };
-register(entryFile(SERVICE_PROGRAMS.typescriptHooks));
+    return { format, source: code, shortCircuit: true };
+  },
+});

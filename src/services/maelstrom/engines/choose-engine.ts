@@ -10,6 +10,7 @@ import { whyNoSupervisor } from '../../hosts/linux/availability.ts';
 import { buildGoPackage } from '../../hosts/wasi/build-go-package.ts';
 import { openWasiEngine } from '../../hosts/wasi/wasi-engine.ts';
 import { isTypeScript } from '../../support/modules/project.ts';
+import { confineProgram, isFile } from './confine-program.ts';
 import { openNodeEngine } from './node-engine.ts';
 import { openRealTimeEngine } from './real-time/real-time-engine.ts';
 import { resolveCommand } from './resolve-command.ts';
@@ -94,9 +95,9 @@ function scriptOf(command: ProgramSpec, named: ProgramSpec): ProgramSpec | undef
 
 function openNative(command: ProgramSpec, forced: EngineName | undefined): Pick<EngineChoice, 'engine' | 'reason'> {
   const reason = forced === 'real-time' ? 'the real-time engine was requested' : whyNoSupervisor();
-  if (reason === undefined) return { engine: openSupervisorEngine(command), reason };
+  if (reason === undefined) return { engine: openSupervisorEngine(confineProgram(command)), reason };
   if (forced === 'supervisor') throw new ProgramFailure(`${reason}.`);
-  return { engine: openRealTimeEngine(command), reason };
+  return { engine: openRealTimeEngine(confineProgram(command)), reason };
 }
 
 /**
@@ -125,9 +126,4 @@ function locate(path: string, directory: string): string {
   if (found !== undefined) return found;
   const advice = /\s/.test(path) ? ' Give its arguments separately, as in: --bin python3 -- node.py' : '';
   throw new ModuleError(`program not found: "${path}".${advice}`);
-}
-
-/** A program argument may not be a valid path at all. */
-function isFile(path: string): boolean {
-  return attempt(() => statSync(path).isFile()) === true;
 }

@@ -5,12 +5,12 @@ import {
   type Engine,
   ProgramFailure,
   type ProgramProcess,
-  type ProgramSpec,
   type StepResult,
 } from '../../hosts/engine.ts';
 import { SupervisorError } from '../../hosts/linux/channel.ts';
 import type { SessionReport } from '../../hosts/linux/messages.ts';
 import { type Launch, SupervisorSession } from '../../hosts/linux/session.ts';
+import type { ConfinedProgram } from './confine-program.ts';
 
 /**
  * Variables that describe the terminal or launcher. The environment affects a program's memory addresses, and so its
@@ -72,12 +72,12 @@ class SupervisedProcess implements ProgramProcess {
 }
 
 /** Runs an executable and its child processes under the supervisor. Call `whyNoSupervisor` first. */
-export function openSupervisorEngine({ path, args }: ProgramSpec): Engine {
+export function openSupervisorEngine({ path, args, prefix }: ConfinedProgram): Engine {
   return {
     name: 'supervisor',
     isExact: true,
     start({ seed, folder }) {
-      const session = new SupervisorSession();
+      const session = new SupervisorSession({ prefix });
       session.send({ type: 'seed', values: [seed] });
       session.spawn(0, { argv: [path, ...args], cwd: folder(), env: programEnvironment(folder()) });
       return new SupervisedProcess(session);

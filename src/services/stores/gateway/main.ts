@@ -1,5 +1,6 @@
 // Entry point of the gateway process, which sits between a live run and an existing database server. See `Gateways`.
 import { once } from 'node:events';
+import { existsSync } from 'node:fs';
 import { createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
 import type { GatewayReport, RunningServer } from '../../definition/nodes/live-role.ts';
@@ -9,6 +10,8 @@ import { GATEWAYS } from '../catalogue.ts';
 import { ConnectionClosed, type Gateway, MessageStream } from './gateway.ts';
 
 const TIMEOUT_MILLIS = 120_000;
+/** On Linux, a run has an overlay on /tmp, through which no socket can be reached. */
+const SOCKET_PARENT = existsSync('/dev/shm') ? '/dev/shm' : '/tmp';
 
 const report = (message: GatewayReport): void => void process.send!(message, () => undefined);
 const ended = new Promise((resolve) => {
@@ -26,7 +29,7 @@ async function serve(gateway: Gateway): Promise<void> {
     );
   });
   // The gateway asks for no password, so only this user may enter its folder. TMPDIR may be too long for a socket.
-  const path = join(makeTemporaryFolder('capcheck-gateway-', '/tmp'), 'socket');
+  const path = join(makeTemporaryFolder('capcheck-gateway-', SOCKET_PARENT), 'socket');
   await once(listener.listen(path), 'listening');
   report({ socket: path, isPrivileged: gateway.isPrivileged });
   await ended;

@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, expectTypeOf, it } from 'vitest';
 import { simulate } from '../../../../src/api/vitest.ts';
 import { checkLinearizability } from '../../../../src/checkers/linearizability/check-linearizability.ts';
 import { History } from '../../../../src/history/history.ts';
@@ -43,14 +43,47 @@ describe('matchers', () => {
     expect(() => expect('history.jsonl').toBeLinearizable('register')).toThrow('expected a History');
   });
 
+  it.each([
+    ['a history', registerHistory(2)],
+    ['operations', registerHistory(2).operations],
+    ['a promise', Promise.resolve(checkLinearizability(registerHistory(2), { spec: 'register' }))],
+    ['the kind of a verdict', 'violated'],
+    ['the result of a guarantee', { verdict: { verdict: 'violated' } }],
+    ['nothing', undefined],
+  ])('should not take %s for a verdict', (_, value) => {
+    expect(() => expect(value).not.toHaveAnomaly('thin-air-read')).toThrow('expected a verdict');
+  });
+
+  it('should not let .not pass what was never tested', () => {
+    const vacuous = checkLinearizability(new History([]), { spec: 'register' });
+    expect(() => expect([]).not.toBeLinearizable('register')).toThrow('vacuous');
+    expect(() => expect(vacuous).not.toHaveAnomaly('stale-read')).toThrow('vacuous');
+    expect(() => expect(vacuous).not.toHaveAnomaly(undefined as never)).toThrow('the kind of an anomaly');
+    expect(registerHistory(2).operations).not.toBeLinearizable('register');
+  });
+
+  it('should refuse a claim without guarantees that apply', () => {
+    const guarantees = guaranteesNamed('minority-refuses').map((one) => ({ ...one, appliesTo: () => false }));
+    expect(() => expect(registerHistory(1)).toSatisfyClaim({ guarantees: [] })).toThrow('at least one guarantee');
+    expect(() => expect(registerHistory(1)).toSatisfyClaim({ guarantees })).toThrow('no guarantee applies');
+  });
+
+  it('should return a promise after .resolves', async () => {
+    const assertion = expect(Promise.resolve(registerHistory(1))).resolves.toBeLinearizable('register');
+    expectTypeOf(assertion).toEqualTypeOf<Promise<void>>();
+    await assertion;
+  });
+
   it('should find an anomaly by its kind', () => {
     const verdict = checkLinearizability(registerHistory(2), { spec: 'register', initial: null });
     expect(verdict).toHaveAnomaly('thin-air-read');
     expect(verdict).not.toHaveAnomaly('stale-read');
   });
 
-  it('should count a guarantee that was never exercised as broken', () => {
-    expect(registerHistory(1)).not.toSatisfyClaim({ guarantees: guaranteesNamed('minority-refuses') });
+  it('should fail both ways for a guarantee that was never exercised', () => {
+    const claim = { guarantees: guaranteesNamed('minority-refuses') };
+    expect(() => expect(registerHistory(1)).toSatisfyClaim(claim)).toThrow('vacuous');
+    expect(() => expect(registerHistory(1)).not.toSatisfyClaim(claim)).toThrow('vacuous');
   });
 
   it('should count a CAP choice that was never exercised as broken', () => {
@@ -61,7 +94,7 @@ describe('matchers', () => {
     const calm = new Recording().invoke(0, 'write', ['x', 1]).invoke(1, 'read', ['x', null]);
     calm.complete(0, 'ok', ['x', 1]).complete(1, 'ok', ['x', 1]);
     expect(calm.history()).toSatisfyClaim(claim);
-    expect(calm.history()).not.toSatisfyClaim({ ...claim, cap: 'CP' });
+    expect(() => expect(calm.history()).toSatisfyClaim({ ...claim, cap: 'CP' })).toThrow('vacuous');
     calm.start('partition', 1, { grudge: { s1: ['s2', 's3'], s2: ['s1'], s3: ['s1'] } });
     calm.invoke(0, 'write', ['x', 2]).complete(0, 'fail');
     expect(calm.history()).toSatisfyClaim({ ...claim, cap: 'CP' });
@@ -69,6 +102,19 @@ describe('matchers', () => {
 });
 
 describe('the simulate fixture', () => {
+  it.each([[[5, 1]], [[]], [[1]], [[1, 2, 3]], [[1, Number.NaN]], [undefined]])(
+    'should refuse the seeds %j',
+    (seeds) => {
+      const options = { system: systemNamed('spanner'), seeds: seeds as never };
+      expect(() => simulate('nothing', options, () => undefined)).toThrow('"seeds"');
+    },
+  );
+
+  it('should refuse an unknown option', () => {
+    const options = { system: systemNamed('spanner'), seeds: [1, 1], varaint: 'a' } as const;
+    expect(() => simulate('nothing', options, () => undefined)).toThrow('varaint');
+  });
+
   simulate(
     'runs a system a seed',
     { system: systemNamed('spanner'), seeds: [1, 2], preset: 'chaos-monkey', operations: 40 },

@@ -89,6 +89,48 @@ test.each([
   `{ sql: 'update users set token = "user_table_1"."token"' }`,
 ])('leaves %j', (data) => expect(redact(data)).toBe(data));
 
+const RANDOM = 'MADEUP0a1b2c3d4e5f6g7h8i9j';
+
+// The keys are joined here, so that no scanner takes this file for a leak.
+test.each([
+  ...['sk_live_', 'rk_test_', 'whsec_', 'ghp_', 'github_pat_11_', 'glpat-', 'xoxb-12-', 'sk-proj-', 'sk-ant-api03-'],
+  ...['AIza', 'npm_', 'hf_', 'SG.MADEUP0a1b2c3d.', 'eyJhbGciOiJub25lIn0.eyJhIjoxfQ.'],
+])('a key that begins with %s needs no name', (prefix) => {
+  const places = (key: string): unknown[] => [key, { a: [key] }, `GET /a/${key} 401`, `b%20${key}`, `\u001B[31m${key}`];
+  const key = prefix + RANDOM;
+  // A live run redacts its history without learning from it.
+  expect(new Redactor({}).redact(places(key))).toEqual(places(placeholderOf(key)));
+});
+
+test.each<(value: string) => unknown>([
+  (value) => `Invalid API key provided: ${value}`,
+  (value) => `the password is ${value}.`,
+  (value) => `using token "${value}"`,
+  (value) => `mysqldump -u root -p${value} shop`,
+  (value) => `GET /reset-password/${value} 200`,
+  (value) => `GET sess:${value}`,
+  (value) => `GET /callback?state=1&code=${value}`,
+  (value) => `POST https://hooks.slack.com/services/${value}`,
+  (value) => ({ key_hash: value }),
+  (value) => ({ tokens: { [value]: true } }),
+])('finds a secret by the words before it: %#', (place) => {
+  expect(redact([place(RANDOM), RANDOM])).toEqual([place(placeholderOf(RANDOM)), placeholderOf(RANDOM)]);
+});
+
+test.each([
+  'task_live_migration1 disk-0123456789abcdefghijklmn npm_lifecycle_event',
+  'the token is expired; fencing token 1234567890; password was unchanged',
+  'GET /session/17 /tokens/refresh-all?code=404',
+  'mysql --port 3306 -p shop',
+])('leaves the ordinary text %j', (text) => expect(redact(text)).toBe(text));
+
+test.each(['', 'a', 'ab'])('a secret is hidden in the Base64 of a longer text, after %j', (start) => {
+  const encoded = Buffer.from(`${start}user:${RANDOM}@db`).toString('base64');
+  const rest = redact(encoded, { values: [RANDOM] }).split(placeholderOf(RANDOM));
+  expect(rest).toHaveLength(2);
+  expect(rest.join('').length).toBeLessThanOrEqual(encoded.length - RANDOM.length);
+});
+
 const KEY_LINES = ['MIIEvQIBADANBgkq+hkiG9w0', 'nQ2x8/IjKlMnOp=='];
 const keyOf = (lines: readonly string[]): readonly string[] => [
   '-----BEGIN PRIVATE KEY-----',

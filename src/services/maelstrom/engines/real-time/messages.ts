@@ -1,9 +1,9 @@
 import type { MessagePort } from 'node:worker_threads';
-import type { ProgramSpec } from '../../../hosts/engine.ts';
+import type { ConfinedProgram } from '../confine-program.ts';
 
 /** Asks the worker to start a process. All further messages about that process use `port`. */
 export interface StartRequest {
-  readonly program: ProgramSpec;
+  readonly program: ConfinedProgram;
   readonly folder: string;
   readonly port: MessagePort;
   /** Shared memory: one `Phase`. */

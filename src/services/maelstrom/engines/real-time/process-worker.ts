@@ -9,9 +9,11 @@ const HAS_PROCESS_GROUPS = process.platform !== 'win32';
 
 /**
  * A command prefix that waits for one line of input before starting the program. The line is sent once the cleanup
- * shell (see `guardGroup`) is running.
+ * shell (see `guardGroup`) is running. It changes the folder itself, because entering a mount namespace resets that.
  */
-const GATE: readonly string[] = HAS_PROCESS_GROUPS ? ['/bin/sh', '-c', 'read -r _ && exec "$0" "$@"'] : [];
+const GATE: readonly string[] = HAS_PROCESS_GROUPS
+  ? ['/bin/sh', '-c', 'read -r _ && cd "$CAPCHECK_DATA" && exec "$0" "$@"']
+  : [];
 
 function signalGroup(pid: number, signal: NodeJS.Signals): void {
   // The group may have ended already.
@@ -40,7 +42,7 @@ function start({ program, folder, port, phase }: StartRequest): void {
     enter(Phase.ended);
   };
 
-  const [file, ...args] = [...GATE, program.path, ...program.args];
+  const [file, ...args] = [...(program.prefix ?? []), ...GATE, program.path, ...program.args];
   let child;
   try {
     const env = { ...process.env, CAPCHECK_DATA: folder };

@@ -5,10 +5,10 @@ import {
   type Engine,
   ProgramFailure,
   type ProgramProcess,
-  type ProgramSpec,
   type StepResult,
 } from '../../../hosts/engine.ts';
 import { SERVICE_PROGRAMS } from '../../../support/programs.ts';
+import type { ConfinedProgram } from '../confine-program.ts';
 import { Phase, type ProcessEvent, type StartRequest, type WorkerCommand } from './messages.ts';
 
 /** The interval at which a process's output is collected. */
@@ -35,7 +35,7 @@ function startWorker(): Worker {
 const realMicros = (): number => performance.now() * 1000;
 
 class RealTimeProcess implements ProgramProcess {
-  readonly #program: ProgramSpec;
+  readonly #program: ConfinedProgram;
   readonly #folder: () => string;
   readonly #phase = new Int32Array(new SharedArrayBuffer(4));
   #port: MessagePort | undefined;
@@ -43,7 +43,7 @@ class RealTimeProcess implements ProgramProcess {
   /** Real time minus the node's monotonic time. */
   #offsetMicros = 0;
 
-  constructor(program: ProgramSpec, folder: () => string) {
+  constructor(program: ConfinedProgram, folder: () => string) {
     this.#program = program;
     this.#folder = folder;
   }
@@ -111,6 +111,6 @@ class RealTimeProcess implements ProgramProcess {
  * Runs a program as an ordinary process, on any platform. Each step blocks until real time has caught up with the
  * simulation. The process sees the machine's clocks and randomness, so runs do not repeat.
  */
-export function openRealTimeEngine(program: ProgramSpec): Engine {
+export function openRealTimeEngine(program: ConfinedProgram): Engine {
   return { name: 'real-time', isExact: false, start: ({ folder }) => new RealTimeProcess(program, folder) };
 }
