@@ -1,8 +1,8 @@
 import { spawnSync } from 'node:child_process';
-import { readdirSync, readFileSync, statSync, symlinkSync } from 'node:fs';
+import { chmodSync, existsSync, readdirSync, readFileSync, statSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test, type TestContext } from 'vitest';
-import { inOwnLoopback } from '../../src/services/support/machine.ts';
+import { hasProgram, inOwnLoopback } from '../../src/services/support/machine.ts';
 import { planOverlays } from '../../src/services/support/user-files.ts';
 import { findProgram, SEARCH_PATH } from '../../src/support/find-program.ts';
 import { BUILT_MAIN } from '../helpers/campaign/built-process.ts';
@@ -124,3 +124,25 @@ test('what has no overlay is read-only', ({ skip }) => {
   const [program = '', ...args] = [...prefix!, 'sh', '-c', `${script}\n${probe}`];
   expect(spawnSync(program, args, { encoding: 'utf8' }).stdout).toBe('/tmp\n');
 });
+
+test.for(['this machine', 'an ordinary user'] as const)(
+  'with %s, a simulated store changes no file',
+  async (machine, context) => {
+    context.skip(!hasProgram('postgres') || !hasProgram('cc'), 'requires PostgreSQL and cc');
+    const folder = temporaryFolder(context.onTestFinished);
+    const exported = join(folder, 'export.csv');
+    writeProject(
+      {
+        'schema.sql': `create table t (a int); copy t to '${exported}'; select 1 / 0;`,
+        'test.mjs': `import { defineTest, postgres, workloads } from 'capcheck';
+        export default defineTest({ nodes: { db: postgres({ schema: './schema.sql' }) },
+          workload: workloads.healthCheck(), client: () => ({ check() {} }) });`,
+      },
+      folder,
+    );
+    chmodSync(folder, 0o777);
+    const output = await runHarmlessly(context, machine, () => ['run', join(folder, 'test.mjs'), '--seed', '1']);
+    expect(output).toContain('division by zero');
+    expect(existsSync(exported)).toBe(false);
+  },
+);

@@ -1,6 +1,6 @@
 import { type ChildProcess, fork, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { basename, dirname, join, resolve } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { appendFileSync, mkdirSync } from 'node:fs';
 import type { Plan } from '../../definition/plan.ts';
@@ -25,7 +25,7 @@ import { inNamespaces, inOwnLoopback } from '../support/machine.ts';
 import { endWithThisProcess, killAfterThisProcess, onEachLine } from '../support/processes.ts';
 import { SERVICE_PROGRAMS } from '../support/programs.ts';
 import { makeTemporaryFolder } from '../support/temporary-folder.ts';
-import { copyProject, planOverlays } from '../support/user-files.ts';
+import { planOverlays } from '../support/user-files.ts';
 import { certifyAliases } from './aliases.ts';
 import { usesProxies } from './doctor.ts';
 import { type DriverReport, type DriverRequest, monotonicNanos, type StampedLine } from './driver/messages.ts';
@@ -44,7 +44,7 @@ const GRACE_MILLIS = 5_000;
  */
 export async function runLive(test: ServiceTest, plan: Plan, options: RunContext): Promise<RunOutput> {
   const { signal, onOperation, onProgress, isViolated } = options;
-  const { exportName, overrides } = test;
+  const { file, exportName, overrides } = test;
   const directory = resolve(options.directory ?? makeTemporaryFolder('capcheck-run-'));
   const evidence = new Evidence(directory, options.system.secrets);
   const proxies = usesProxies(test);
@@ -56,8 +56,10 @@ export async function runLive(test: ServiceTest, plan: Plan, options: RunContext
 
   const hasNamespaces = !proxies && test.live.machines === undefined;
   const prefix = hasNamespaces ? [...endWithThisProcess(), ...inNamespaces()] : proxies ? inOwnLoopback() : undefined;
-  const { file, testLayers, ...place } = placeDriver(test, prefix, overrides.archivesData === true ? [directory] : []);
-  const driver = startDriver(place, hasNamespaces, trust);
+  const overlays = prefix && planOverlays(dirname(file), overrides.archivesData === true ? [directory] : []);
+  const inOverlays = overlays ? ['sh', '-c', `${overlays.script}\nexec "$@"`, 'sh'] : [];
+  const testLayers = overlays?.layers ?? [];
+  const driver = startDriver([...(prefix ?? []), ...inOverlays], hasNamespaces, trust);
   const closed = new Promise<string>((done) => {
     driver.on('error', ({ message }) => done(message));
     driver.on('close', (code, signalName) => done(signalName ?? `exit code ${code}`));
@@ -96,6 +98,8 @@ export async function runLive(test: ServiceTest, plan: Plan, options: RunContext
   const gateways = new Gateways(test, (message) => interrupt({ type: 'failed', message }));
   try {
     const origin = { file, exportName, overrides };
+    // Remote servers get copies on their machines, and the connections to them need the user's real files.
+    const needsCopy = overlays === undefined && test.live.machines === undefined;
     // Only this process sees the machine's own sockets.
     const foreignSockets = prefix && listStoreSockets();
     void gateways.sockets.then(
@@ -108,6 +112,7 @@ export async function runLive(test: ServiceTest, plan: Plan, options: RunContext
           proxies,
           foreignSockets,
           testLayers,
+          needsCopy,
           gatewaySockets,
           caveats: gateways.caveats,
         }),
@@ -138,45 +143,10 @@ export async function runLive(test: ServiceTest, plan: Plan, options: RunContext
   }
 }
 
-interface DriverPlace {
-  readonly prefix: readonly string[];
-  readonly cwd?: string;
-  /** The test file that the driver loads. */
-  readonly file: string;
-  readonly testLayers: readonly string[];
-}
-
-/**
- * Keeps the driver from the user's files, and with it all hosts, hooks and clients.
- *
- * @param namespaces the command prefix that creates the run's namespaces, if it has any
- * @param outputs real folders that the driver writes to
- */
-function placeDriver(
-  { file, live }: Test,
-  namespaces: readonly string[] | undefined,
-  outputs: readonly string[],
-): DriverPlace {
-  // Remote servers get copies on their machines, and the connections to them need the user's real files.
-  if (live.machines !== undefined) return { prefix: [], file, testLayers: [] };
-  if (namespaces !== undefined) {
-    const { script, layers } = planOverlays(dirname(file), outputs);
-    return { prefix: [...namespaces, 'sh', '-c', `${script}\nexec "$@"`, 'sh'], file, testLayers: layers };
-  }
-  const inCopy = copyProject(dirname(file));
-  const folder = inCopy(dirname(file))!;
-  return { prefix: [], cwd: inCopy(process.cwd()) ?? folder, file: join(folder, basename(file)), testLayers: [] };
-}
-
-function startDriver(
-  { prefix, cwd }: Pick<DriverPlace, 'prefix' | 'cwd'>,
-  hasPidNamespace: boolean,
-  env: NodeJS.ProcessEnv,
-): ChildProcess {
+function startDriver(prefix: readonly string[], hasPidNamespace: boolean, env: NodeJS.ProcessEnv): ChildProcess {
   const node = [process.execPath, fileURLToPath(entryFile(SERVICE_PROGRAMS.liveDriver))];
   const [program = '', ...args] = [...prefix, ...node];
   const driver = spawn(program, args, {
-    cwd,
     stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
     env: { ...process.env, ...env, PATH: SEARCH_PATH },
     // Ctrl-C must reach only this process.

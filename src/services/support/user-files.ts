@@ -1,5 +1,6 @@
 // Keeps real processes from changing the user's files. In a mount namespace, they get overlays, and all else is
 // read-only. Without one, they get a copy of the project. Both guard against accidents, and not against hostile code.
+import { spawnSync } from 'node:child_process';
 import {
   constants,
   copyFileSync,
@@ -13,11 +14,13 @@ import {
   symlinkSync,
 } from 'node:fs';
 import { homedir, tmpdir } from 'node:os';
-import { dirname, join, resolve, sep } from 'node:path';
+import { basename, dirname, join, resolve, sep } from 'node:path';
 import { attempt } from '../../support/attempt.ts';
 import { cacheFolder } from '../../support/build-cache.ts';
 import { ModuleError } from '../../support/errors.ts';
-import { rights } from './machine.ts';
+import { findProgram, SEARCH_PATH } from '../../support/find-program.ts';
+import { memoized } from '../../support/memoized.ts';
+import { inOwnLoopback, rights } from './machine.ts';
 import { quoteForShell } from './processes.ts';
 import { makeTemporaryFolder } from './temporary-folder.ts';
 
@@ -77,6 +80,9 @@ export function overlayOptions(): string {
   return `index=off,xino=on${rights() === 'root' ? '' : ',userxattr'}`;
 }
 
+/** An empty folder, on which each namespace mounts its own layers. */
+const stageFolder = memoized(() => realpathSync(makeTemporaryFolder('capcheck-layers-')));
+
 export interface Overlays {
   /** A shell script that mounts them. Run it as root of a new mount namespace, in which its changes stay. */
   readonly script: string;
@@ -91,7 +97,7 @@ export interface Overlays {
  * @param kept folders that stay real and writable, as the user's cache folder does
  */
 export function planOverlays(folder: string, kept: readonly string[]): Overlays {
-  const stage = realpathSync(makeTemporaryFolder('capcheck-layers-'));
+  const stage = stageFolder();
   const own = realpathSync(folder);
   const real = realPaths([...kept, attempt(() => dirname(cacheFolder())) ?? []].flat());
   const wanted = realPaths([own, projectOf(own), homedir(), tmpdir(), ...STATE_FOLDERS]);
@@ -141,6 +147,33 @@ function overlay(path: string, name: string): string {
   return `mkdir -m ${mode} ${name} ${name}.work ${name}.view && mount -t overlay -o ${options} overlay ${name}.view 9< ${quoteForShell(path)}`;
 }
 
+/** Leaves a process in the background, which keeps the namespaces while capcheck and a file exist. Prints its id. */
+const HOLD = ': > "$1"; while kill -0 "$0" && [ -e "$1" ]; do sleep 0.2; done < /dev/null > /dev/null 2>&1 & echo $!';
+
+const loopbackPrefix = memoized(inOwnLoopback);
+
+/**
+ * Creates namespaces with overlays and a loopback network, for processes that start too often to mount their own.
+ *
+ * @param kept a temporary folder that stays real. The namespaces end when it is removed.
+ * @returns the command prefix that enters them, in the folder `/`; undefined if this machine has no namespaces
+ * @throws ModuleError if the overlays cannot be mounted
+ */
+export function openNamespaces(folder: string, kept: string): readonly string[] | undefined {
+  const prefix = loopbackPrefix();
+  if (prefix === undefined) return undefined;
+  const script = `${planOverlays(folder, [kept]).script}\n${HOLD}`;
+  const [program, ...args] = [...prefix, 'sh', '-c', script, String(process.pid), join(kept, '.held')];
+  const env = { ...process.env, PATH: SEARCH_PATH };
+  const { status, stdout, stderr } = spawnSync(program, args, { env, encoding: 'utf8' });
+  if (status !== 0) throw new ModuleError(`cannot mount the overlays that protect your files: ${stderr.trim()}`);
+  const enter = [findProgram('nsenter') ?? 'nsenter', `--target=${stdout.trim()}`, '--mount', '--net'];
+  if (rights() === 'root') return [...enter, '--'];
+  // Their user namespace makes every program root, so a nested one restores the user's own ids.
+  const ownIds = [`--map-user=${process.getuid!()}`, `--map-group=${process.getgid!()}`];
+  return [...enter, '--user', '--preserve-credentials', '--', 'unshare', '--user', ...ownIds];
+}
+
 /**
  * Copies the project that contains a folder, for a machine without mount namespaces. Installed packages are linked,
  * since they are large and can be installed again.
@@ -167,7 +200,7 @@ export function copyProject(folder: string): (path: string) => string | undefine
         const target = resolve(from, readlinkSync(path));
         link(path, isWithin(target, project) ? counterpartOf(target) : target);
       } else if (entry.isFile()) copyFile(path, counterpartOf(path));
-      else if (!entry.isDirectory() || entry.name === '.git' || path === root) continue;
+      else if (!entry.isDirectory() || isNeedless(path) || path === root) continue;
       else if (holdsPackages(path)) link(path, path);
       else {
         mkdirSync(counterpartOf(path));
@@ -192,6 +225,11 @@ function copyFile(from: string, to: string): void {
   }
 }
 
+/** Whether a folder is Git's, or has the results of earlier runs. */
+function isNeedless(folder: string): boolean {
+  return basename(folder) === '.git' || (basename(folder) === 'reports' && existsSync(join(folder, 'runs')));
+}
+
 function holdsPackages(folder: string): boolean {
-  return folder.endsWith(`${sep}node_modules`) || MARKS_OF_PACKAGES.some((name) => existsSync(join(folder, name)));
+  return basename(folder) === 'node_modules' || MARKS_OF_PACKAGES.some((name) => existsSync(join(folder, name)));
 }

@@ -9,7 +9,14 @@ import { probe } from './probe.ts';
 const [file = '', exportName = '', ...routes] = process.argv.slice(2);
 const test = await loadTest({ file, exportName, overrides: {} });
 const journal = new DriverJournal(() => undefined);
-const options = { proxies: true, gatewaySockets: {}, isIsolated: false, journal, onFailure: console.error };
+const options = {
+  proxies: true,
+  gatewaySockets: {},
+  isIsolated: false,
+  testLayers: [],
+  journal,
+  onFailure: console.error,
+};
 const cluster = new LiveCluster(test, { faults: [] } as unknown as Plan, options);
 await cluster.start();
 const observations = await probe(liveEnvironmentOf(cluster, journal), routes);

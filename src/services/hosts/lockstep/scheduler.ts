@@ -63,9 +63,11 @@ export class LockstepScheduler {
     this.table = new ProcessTable(workspace.path('processes'), seed, !command.forksPerConnection);
     this.syncClocks();
     const [program = '', ...args] = [
+      ...workspace.prefix,
       ...(command.forksPerConnection ? asNobody() : []),
       ...endWithThisProcess(this.#killSignal),
       'env',
+      `--chdir=${workspace.folder}`,
       `LD_PRELOAD=${workspace.library}`,
       command.program,
       ...command.args,
@@ -73,7 +75,7 @@ export class LockstepScheduler {
     const log = openSync(this.#log, 'w');
     const env = { PATH: SEARCH_PATH, TZ: 'UTC', CAPCHECK_LOCKSTEP: workspace.path('processes') };
     // Detached, so that Ctrl-C does not reach the server first.
-    const child = spawn(program, args, { cwd: workspace.folder, env, stdio: ['ignore', log, log], detached: true });
+    const child = spawn(program, args, { env, stdio: ['ignore', log, log], detached: true });
     closeSync(log);
     child.on('error', () => undefined).unref();
     if (child.pid === undefined) throw this.#failure('could not be started');

@@ -1,9 +1,10 @@
 import { chownSync, rmSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { ServiceError } from '../../definition/tests/service-error.ts';
 import { compileClockLibrary } from '../../support/compile-c.ts';
 import { canBecomeNobody, hasProgram, NOBODY } from '../../support/machine.ts';
 import { makeTemporaryFolder } from '../../support/temporary-folder.ts';
+import { openNamespaces } from '../../support/user-files.ts';
 
 export type ServerProgram = { readonly program: string; readonly install: string };
 
@@ -20,6 +21,8 @@ export function obstacleTo(server: ServerProgram): string | undefined {
 export class Workspace {
   readonly folder: string;
   readonly library: string;
+  /** The command prefix that keeps a server from the user's files and the network, which a query could name. */
+  readonly prefix: readonly string[];
 
   /**
    * @param extensions extra C files to compile into the library
@@ -32,6 +35,7 @@ export class Workspace {
     if (canBecomeNobody()) chownSync(this.folder, NOBODY, NOBODY);
     this.library = this.path('lockstep.so');
     compileClockLibrary('src/services/hosts/lockstep/library.c', this.library, extensions);
+    this.prefix = openNamespaces(dirname(this.folder), this.folder) ?? [];
   }
 
   path(...names: readonly string[]): string {

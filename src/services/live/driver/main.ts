@@ -1,8 +1,10 @@
 // Entry point of the process that runs the hosts, the clients and the faults of one live run. See `runLive`.
+import { basename, dirname, join } from 'node:path';
 import { inspect } from 'node:util';
 import type { Ending } from '../../../definition/run.ts';
 import { CLIENTS } from '../../../nemesis/partition-shapes.ts';
 import { loadTest } from '../../definition/tests/load-test.ts';
+import { copyProject } from '../../support/user-files.ts';
 import { forgetForeignStores, hideSockets } from '../foreign-stores.ts';
 import { LiveCluster } from './cluster.ts';
 import { DriverJournal } from './journal.ts';
@@ -20,12 +22,13 @@ async function run({
   proxies,
   foreignSockets,
   testLayers,
+  needsCopy,
   gatewaySockets,
   caveats,
 }: Extract<DriverRequest, { type: 'run' }>): Promise<Ending | undefined> {
   try {
     for (const text of caveats) journal.caveat(text);
-    const test = await loadTest(origin);
+    const test = await loadTest(needsCopy ? { ...origin, file: moveToCopy(origin.file) } : origin);
     forgetForeignStores(process.env);
     const isIsolated = foreignSockets !== undefined;
     if (isIsolated) await hideSockets(foreignSockets);
@@ -37,6 +40,14 @@ async function run({
   } catch (error) {
     return { type: 'failed', message: messageOf(error) };
   }
+}
+
+/** Copies the test's project, and makes the copy the working directory. Returns the test file in it. */
+function moveToCopy(file: string): string {
+  const inCopy = copyProject(dirname(file));
+  const folder = inCopy(dirname(file))!;
+  process.chdir(inCopy(process.cwd()) ?? folder);
+  return join(folder, basename(file));
 }
 
 async function end(ending: Ending | undefined): Promise<void> {

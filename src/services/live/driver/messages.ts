@@ -15,6 +15,8 @@ export type DriverRequest =
       readonly foreignSockets: readonly string[] | undefined;
       /** The layers of the overlay on the test file's folder; none if the driver has no namespaces. */
       readonly testLayers: readonly string[];
+      /** Whether the driver must work in a copy of the project. */
+      readonly needsCopy: boolean;
       readonly gatewaySockets: Readonly<Record<string, string>>;
       readonly caveats: readonly string[];
     }

@@ -3,6 +3,7 @@
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { parentPort } from 'node:worker_threads';
 import { attempt } from '../../../../support/attempt.ts';
+import { forgetForeignStores } from '../../../live/foreign-stores.ts';
 import { Phase, type ProcessEvent, type StartRequest, type WorkerCommand } from './messages.ts';
 
 const HAS_PROCESS_GROUPS = process.platform !== 'win32';
@@ -46,6 +47,7 @@ function start({ program, folder, port, phase }: StartRequest): void {
   let child;
   try {
     const env = { ...process.env, CAPCHECK_DATA: folder };
+    forgetForeignStores(env);
     child = spawn(file!, args, { cwd: folder, env, detached: HAS_PROCESS_GROUPS, windowsHide: true });
   } catch (error) {
     return fail(error);
