@@ -1,6 +1,6 @@
 import { type ChildProcess, fork, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { join, resolve } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { appendFileSync, mkdirSync } from 'node:fs';
 import type { Plan } from '../../definition/plan.ts';
@@ -25,6 +25,7 @@ import { inNamespaces, inOwnLoopback } from '../support/machine.ts';
 import { endWithThisProcess, killAfterThisProcess, onEachLine } from '../support/processes.ts';
 import { SERVICE_PROGRAMS } from '../support/programs.ts';
 import { makeTemporaryFolder } from '../support/temporary-folder.ts';
+import { planOverlays } from '../support/user-files.ts';
 import { certifyAliases } from './aliases.ts';
 import { usesProxies } from './doctor.ts';
 import { type DriverReport, type DriverRequest, monotonicNanos, type StampedLine } from './driver/messages.ts';
@@ -55,7 +56,10 @@ export async function runLive(test: ServiceTest, plan: Plan, options: RunContext
 
   const hasNamespaces = !proxies && test.live.machines === undefined;
   const prefix = hasNamespaces ? [...endWithThisProcess(), ...inNamespaces()] : proxies ? inOwnLoopback() : undefined;
-  const driver = startDriver(prefix ?? [], hasNamespaces, trust);
+  const overlays = prefix && planOverlays(dirname(file), overrides.archivesData === true ? [directory] : []);
+  const inOverlays = overlays ? ['sh', '-c', `${overlays.script}\nexec "$@"`, 'sh'] : [];
+  const testLayers = overlays?.layers ?? [];
+  const driver = startDriver([...(prefix ?? []), ...inOverlays], hasNamespaces, trust);
   const closed = new Promise<string>((done) => {
     driver.on('error', ({ message }) => done(message));
     driver.on('close', (code, signalName) => done(signalName ?? `exit code ${code}`));
@@ -94,12 +98,24 @@ export async function runLive(test: ServiceTest, plan: Plan, options: RunContext
   const gateways = new Gateways(test, (message) => interrupt({ type: 'failed', message }));
   try {
     const origin = { file, exportName, overrides };
+    // Remote servers get copies on their machines, and the connections to them need the user's real files.
+    const needsCopy = overlays === undefined && test.live.machines === undefined;
     // Only this process sees the machine's own sockets.
     const foreignSockets = prefix && listStoreSockets();
     void gateways.sockets.then(
       (gatewaySockets) =>
         interruption ??
-        send({ type: 'run', origin, plan, proxies, foreignSockets, gatewaySockets, caveats: gateways.caveats }),
+        send({
+          type: 'run',
+          origin,
+          plan,
+          proxies,
+          foreignSockets,
+          testLayers,
+          needsCopy,
+          gatewaySockets,
+          caveats: gateways.caveats,
+        }),
     );
     const reported = await Promise.race([
       new Promise<Ending | undefined>((done) =>
