@@ -98,8 +98,9 @@ async function describeServices(test: Test, { isLive = false }: TestModule): Pro
   return describe(asServiceTest(test));
 }
 
-async function describePrograms(test: Test, { definition, engines }: TestModule): Promise<System> {
+async function describePrograms(test: Test, { definition, engines, isLive = false }: TestModule): Promise<System> {
   const { maelstromSystem } = await import('./maelstrom/maelstrom-system.ts');
   const label = (setting: string): string => (definition ? flagOf(setting) : `"maelstrom.${setting}"`);
-  return maelstromSystem({ ...test, flagDefinition: definition, recordedEngines: engines }, label);
+  const overrides = { ...test.overrides, ...(isLive && { isLive }) };
+  return maelstromSystem({ ...test, overrides, flagDefinition: definition, recordedEngines: engines }, label);
 }

@@ -41,7 +41,7 @@ const isOfTest = (error: unknown): boolean => error instanceof ServiceError || e
 
 async function prepare(): Promise<{ deployment?: Deployment; test: Partial<PreparedTest> }> {
   const loaded = await loadAnyTest(origin);
-  if (hasPrograms(loaded)) return { test: { run: hostPrograms(loaded, onEvent) } };
+  if (hasPrograms(loaded)) return { test: { run: await hostPrograms(loaded, onEvent) } };
   const deployment = await deploy(asServiceTest(loaded), { onEvent, onStep: (step) => post({ step }) });
   return { deployment, test: new PreparedTest(deployment, () => Atomics.load(counters, STOP) === 1) };
 }

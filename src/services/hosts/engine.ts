@@ -2,6 +2,8 @@ import type { SyncScope } from '../../simulation/disk.ts';
 import type { Host } from '../../simulation/host.ts';
 import type { Node } from '../../simulation/node.ts';
 import type { Simulation } from '../../simulation/simulation.ts';
+import type { SessionReport, SupervisorMessage } from './linux/messages.ts';
+import type { Launch, SupervisorSession } from './linux/session.ts';
 
 /** A program that speaks Maelstrom's protocol, as the user named it. */
 export interface ProgramSpec {
@@ -17,6 +19,8 @@ export interface Engine {
   readonly name: EngineName;
   /** Whether the engine is deterministic: the same options and steps always produce the same output. */
   readonly isExact: boolean;
+  /** Whether a power loss can discard what the program has not synced. */
+  readonly hasDisk: boolean;
   /** The process runs no code before its first step. */
   start(options: StartOptions): ProgramProcess;
 }
@@ -26,7 +30,7 @@ export interface StartOptions {
   readonly seed: number;
   /** The node's files, which outlast its processes. Only the WASI engine uses them. */
   readonly disk: ProgramDisk;
-  /** The working directory for native programs: a real folder that starts each run empty and survives restarts. */
+  /** The working directory for native programs without a disk: a real folder that starts each run empty and survives restarts. */
   readonly folder: () => string;
   readonly place: HostedPlace;
 }
@@ -40,6 +44,22 @@ export interface HostedPlace {
   onOutput(stream: 'stdout' | 'stderr', text: string): void;
   /** Called after each event that has had a result. The steps of such a process return nothing. */
   onResult(result: StepResult): void;
+  /** Asks for a step without input. */
+  wake(): void;
+  /** The node's host under the supervisor. @param launchIn the program's command line, given its data folder */
+  openHost(launchIn: (folder: string) => Launch): IsolatedHost;
+}
+
+/** A session of the supervisor with a simulated disk. */
+export interface IsolatedHost {
+  readonly session: SupervisorSession;
+  readonly launch: Launch;
+  readonly disk: {
+    beginBoot(): void;
+    beforeStep(): void;
+    /** Returns false if the report does not concern the disk. */
+    handle(report: SessionReport, reply: (message: SupervisorMessage) => void): boolean;
+  };
 }
 
 /** The part of a simulated node that stores files; see `Host`. */

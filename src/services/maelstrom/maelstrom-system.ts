@@ -1,7 +1,7 @@
 import { dirname } from 'node:path';
 import { required } from '../../checkers/core/untested.ts';
 import { hasTriggers, type Plan } from '../../definition/plan.ts';
-import type { RunOutput } from '../../definition/run.ts';
+import type { Ending, RunOutput } from '../../definition/run.ts';
 import { runPhases, SimulationError } from '../../definition/runners/run-phases.ts';
 import { defineSystem } from '../../definition/systems/define-system.ts';
 import type { RunContext, Runner, System } from '../../definition/systems/system.ts';
@@ -14,10 +14,16 @@ import { ModuleError } from '../../support/errors.ts';
 import { MICROS_PER_MILLI, MICROS_PER_SECOND } from '../../support/units.ts';
 import { parseName } from '../../support/unknown-name-error.ts';
 import { MAELSTROM_WORKLOADS } from '../../workloads/catalogue/maelstrom-names.ts';
+import { capClaimOf, capGuaranteesOf } from '../definition/tests/cap-claim.ts';
+import { longFaultMillisOf, requireTestable } from '../definition/tests/cap-options.ts';
+import { ownFaultsOf } from '../definition/tests/defined-faults.ts';
 import { describeDeepSearch, hasDeepSearch } from '../definition/tests/deep-search.ts';
-import { describeTest } from '../definition/tests/describe-test.ts';
-import { hostsOf, type Test } from '../definition/tests/test.ts';
+import { NotSimulatedError } from '../definition/tests/service-error.ts';
+import { describeTest, SERVER_OBSERVATIONS } from '../definition/tests/describe-test.ts';
+import { hostsOf, type ResolvedTest, type Test } from '../definition/tests/test.ts';
+import { faultLimitsOf } from '../definition/tests/test-faults.ts';
 import { RunThread } from '../simulated/run-thread.ts';
+import { FIRST_TURN_MICROS, turnsOf } from '../simulated/timing.ts';
 import { type ClusterDefinition, MaelstromCluster } from './cluster.ts';
 import { type EngineChoice, openProgram } from './engines/choose-engine.ts';
 import { MISBEHAVIOR, MISBEHAVIOR_DECLARATION, withProtocol } from './misbehavior.ts';
@@ -60,10 +66,13 @@ interface OpenedProgram extends EngineChoice {
   readonly role: string;
 }
 
+type RunDefinition = Pick<ClusterDefinition, 'test' | 'options' | 'workload'>;
+
 interface ProgramContext extends RunContext {
   readonly isPreflight?: boolean;
   /** Set inside the thread of the Node host, which reports its progress with it. */
   readonly onEvent?: () => void;
+  readonly sharedModules?: ClusterDefinition['sharedModules'];
 }
 
 /**
@@ -74,29 +83,38 @@ interface ProgramContext extends RunContext {
  * @throws ModuleError or UnknownNameError for an invalid test, or a program that cannot run
  */
 export function maelstromSystem(
-  test: Test,
+  loaded: Test,
   label: (option: string) => string,
   open: typeof openProgram = openProgram,
 ): System {
+  const test = loaded.overrides.isLive === true ? inRealTime(loaded) : loaded;
   const given = readOptions(test, label);
   const chosen = chooseWorkload(test, given, label);
   const { workload, tradeoffs } = chosen;
+  const timeoutMillis = test.hasFixedTimeout ? test.timeoutMillis : chosen.timeoutMicros / MICROS_PER_MILLI;
+  const resolved: ResolvedTest = { ...test, workload, timeoutMillis };
   const programs = Object.entries(test.nodes).map(([role, { program }]): OpenedProgram => {
     return { role, ...open(program!, dirname(test.file), given.engine) };
   });
-  const options = hasShortRuns(test, programs) ? { ...given, ...SHORT_RUN } : given;
+  const isDeep = hasDeepSearch(test) && programs.every(({ engine }) => engine.isExact);
+  const turns = turnsOf(resolved);
+  const isShort = (isDeep || turns === undefined) && hasShortRuns(test, programs);
+  const options = isShort ? { ...given, ...SHORT_RUN } : given;
   const durationMicros = microsOf(options.timeLimit);
   const recoveryMicros = test.recoveryMillis * MICROS_PER_MILLI;
   const basics = describeTest(test);
   const { operations = Math.max(1, Math.round(options.rate * options.timeLimit)) } = test;
+  const stated = test.guarantees.map(required);
+  const implied = capGuaranteesOf(resolved, [...workload.guarantees, ...stated]);
   const system = defineSystem({
     ...basics,
-    workload: { ...workload, guarantees: withProtocol(workload.guarantees, test.guarantees.map(required)) },
+    workload: { ...workload, guarantees: withProtocol([...workload.guarantees, ...implied], stated) },
     claim: {
+      ...capClaimOf(resolved),
       statement: workload.guarantees.map(({ promise }) => promise).join(' '),
       tradeoffs,
-      observations: { [MISBEHAVIOR]: MISBEHAVIOR_DECLARATION },
-      faultModel: { faults: NEMESIS_KINDS, disksLost: 0 },
+      observations: { ...SERVER_OBSERVATIONS, [MISBEHAVIOR]: MISBEHAVIOR_DECLARATION },
+      faultModel: { faults: [...NEMESIS_KINDS, ...basics.faults!.map(({ kind }) => kind)], disksLost: 0 },
       recoveryMicros,
     },
     phases: phasesOf({
@@ -106,14 +124,23 @@ export function maelstromSystem(
       finalOperationsMicros: FINAL_OPERATIONS_MICROS,
     }),
     defaults: { ...basics.defaults, operations },
-    ...(hasDeepSearch(test) && programs.every(({ engine }) => engine.isExact) && describeDeepSearch(test)),
+    faultLimits: faultLimitsOf(resolved),
+    ...(isDeep && describeDeepSearch(test)),
+    // The faults of the deep search never take turns.
+    ...(turns && {
+      measure: (_isColdStart, _operations, isOpen) => ({
+        healMicros: durationMicros,
+        startMicros: 0,
+        ...(!(isDeep && isOpen === true) && { turns }),
+      }),
+    }),
     // The other engines start a process or an instance for each node, so their runs cost seconds.
     ...(programs.every(({ engine }) => engine.name === 'node') && {
       estimateMicros: (events) => MICROS_PER_EVENT * events,
     }),
     faultStyle: maelstromStyle(microsOf(options.nemesisInterval)),
     codeHash: programs.map(({ hash }) => hash).join(),
-    runner: maelstromRunner(test, programs, { options, workload: chosen }),
+    runner: maelstromRunner(programs, { test: resolved, options, workload: chosen }),
   });
   return {
     ...system,
@@ -123,6 +150,17 @@ export function maelstromSystem(
         durationMicros: durationMicros + (options === given ? 0 : LOAD_AFTER_HEAL_MICROS),
         concurrency: test.clients,
       }),
+  };
+}
+
+/** A live run of programs is one on the real-time engine, with the settings of `live`. */
+function inRealTime(test: Test): Test {
+  const { timeLimitMillis = test.timeLimitMillis, faultMillis = test.faultMillis } = test.live;
+  return {
+    ...test,
+    ...(timeLimitMillis !== undefined && { timeLimitMillis }),
+    ...(faultMillis !== undefined && { faultMillis }),
+    maelstrom: { ...test.maelstrom, engine: 'real-time' },
   };
 }
 
@@ -191,30 +229,31 @@ function maelstromStyle(intervalMicros: number): FaultStyle {
 
 /** Runs a plan in this thread. */
 function runPrograms(
-  test: Test,
   programs: readonly OpenedProgram[],
-  definition: Pick<ClusterDefinition, 'options' | 'workload'>,
+  definition: RunDefinition,
   plan: Plan,
-  { isPreflight = false, onEvent, ...context }: ProgramContext,
+  { isPreflight = false, onEvent, sharedModules, ...context }: ProgramContext,
 ): RunOutput {
   const { healMicros } = context.system.phases;
   const later = withHealAt(context.system.phases, healMicros + (plan.durationMicros ? LOAD_AFTER_HEAL_MICROS : 0));
   const system = { ...context.system, phases: { ...later, healMicros } };
-  const engineOf = (node: string) => programs.find(({ role }) => hostsOf(test, role).includes(node))!.engine;
+  const engineOf = (node: string) => programs.find(({ role }) => hostsOf(definition.test, role).includes(node))!.engine;
   const engines = Object.fromEntries(programs.map(({ role, engine, hash }) => [role, `${engine.name} ${hash}`]));
+  let ending: Ending | undefined;
   try {
     const finished = runPhases(plan, { ...context, system }, (simulation, phases) => {
       system.build(simulation, plan);
       simulation.recorder.observe('nemesis', 'caveats', [...new Set(programs.map(describeEngine))]);
       if (onEvent !== undefined) simulation.kernel.watch(onEvent);
-      const cluster = new MaelstromCluster(simulation, plan, { ...definition, engineOf }, isPreflight);
+      const cluster = new MaelstromCluster(simulation, plan, { ...definition, engineOf, sharedModules }, isPreflight);
       try {
         cluster.run(phases);
+        ({ ending } = cluster);
       } finally {
         cluster.close();
       }
     });
-    return { ...finished, engines };
+    return { ...finished, engines, ...(ending && { ending }) };
   } catch (error) {
     // Unwrap errors caused by the program, since the list of recent kernel events would not help the user.
     throw error instanceof SimulationError && error.cause instanceof ModuleError ? error.cause : error;
@@ -241,12 +280,9 @@ function noteFallback(run: RunOutput, programs: readonly OpenedProgram[], cause:
   return { ...run, history: new History([...operations, ...entries]), ...(!isExact && { unreplayable }) };
 }
 
-function maelstromRunner(
-  test: Test,
-  programs: readonly OpenedProgram[],
-  definition: Pick<ClusterDefinition, 'options' | 'workload'>,
-): Runner {
-  const { file, exportName, overrides, flagDefinition } = test;
+function maelstromRunner(programs: readonly OpenedProgram[], definition: RunDefinition): Runner {
+  const { test } = definition;
+  const { file, exportName, overrides, flagDefinition, recordedEngines } = test;
   const natives = (): readonly OpenedProgram[] => programs.map((program) => ({ ...program, ...program.fallback?.() }));
   const chosen = isPinned(test, programs) ? natives() : programs;
   const isHosted = chosen.some(({ engine }) => engine.name === 'node');
@@ -254,13 +290,21 @@ function maelstromRunner(
   let thread: RunThread | undefined;
   // Each plan starts on the Node host, so that its run doesn't depend on the runs before it.
   const runOnEngines = (plan: Plan, context: ProgramContext): RunOutput => {
-    if (!isHosted || context.onEvent !== undefined) return runPrograms(test, chosen, definition, plan, context);
-    if (thread?.isAlive !== true) thread = new RunThread({ file, exportName, overrides, flagDefinition });
-    const hosted = thread.simulate(plan, context);
-    if (hosted.ending?.type !== 'failed') return hosted;
-    if (programs.every(({ fallback }) => fallback === undefined)) throw new ModuleError(hosted.ending.message);
-    const repeated = { plan, ...runPrograms(test, natives(), definition, plan, context) };
-    return noteFallback(repeated, natives(), hosted.ending.message);
+    // The Node host and the functions of a fault both need the platform, which only that thread has.
+    const needsThread = isHosted || ownFaultsOf(test).length > 0;
+    if (needsThread && context.onEvent === undefined) {
+      if (thread?.isAlive !== true)
+        thread = new RunThread({ file, exportName, overrides, flagDefinition, recordedEngines });
+      return thread.simulate(plan, context);
+    }
+    try {
+      return runPrograms(chosen, definition, plan, context);
+    } catch (error) {
+      const { cause } = error as Error;
+      if (!isHosted || !(cause instanceof NotSimulatedError)) throw error;
+      if (programs.every(({ fallback }) => fallback === undefined)) throw new ModuleError(cause.message);
+      return noteFallback({ plan, ...runPrograms(natives(), definition, plan, context) }, natives(), cause.message);
+    }
   };
   const run = (given: Plan, context: ProgramContext): RunOutput => {
     // A replay needs the same deadlines, whatever an ambush has done and whichever engine it uses.
@@ -272,6 +316,7 @@ function maelstromRunner(
     name: 'maelstrom',
     capabilities: {
       usesKernelNetwork: true,
+      isLive: overrides.isLive === true,
       emitsEvents: isExact,
       // Without the supervisor, a run that leaves the Node host takes place in real time.
       mayDiverge: isHosted,
@@ -290,7 +335,13 @@ function maelstromRunner(
         ? 'a single node has no links'
         : (whyEngineIgnores(programs, kind) ?? supportsForRealCode(kind)),
     run,
-    tryOut: (plan, context) => void run(plan, { ...context, isPreflight: true }),
+    tryOut(plan, context) {
+      // Only turns depend on the length of a run. The deep search has an ending in which the faults last.
+      const limitMillis = hasDeepSearch(test) ? undefined : definition.options.timeLimit * 1000;
+      const faultMillis = test.faultMillis ?? longFaultMillisOf(test);
+      requireTestable(test, faultMillis, FIRST_TURN_MICROS / MICROS_PER_MILLI, limitMillis);
+      run(plan, { ...context, isPreflight: true });
+    },
   };
 }
 
@@ -305,8 +356,7 @@ function whyEngineIgnores(programs: readonly OpenedProgram[], kind: FaultKind): 
   for (const { engine } of programs) {
     if (group === 'clock' && engine.name === 'real-time') return `the ${engine.name} engine uses the machine's clock`;
     if (frequency === 'at-events' && !engine.isExact) return `the ${engine.name} engine cannot repeat an event`;
-    if (needsDisk && engine.name !== 'wasi' && engine.name !== 'node')
-      return `the ${engine.name} engine does not simulate a disk`;
+    if (needsDisk && !engine.hasDisk) return `the ${engine.name} engine does not simulate a disk`;
   }
   return undefined;
 }

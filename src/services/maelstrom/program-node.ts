@@ -11,6 +11,7 @@ import type { Simulation } from '../../simulation/simulation.ts';
 import type { Timer } from '../../simulation/timer.ts';
 import { ModuleError } from '../../support/errors.ts';
 import { MICROS_PER_SECOND } from '../../support/units.ts';
+import type { LogWatcher } from '../definition/servers/log-watcher.ts';
 import {
   type Engine,
   type HostedPlace,
@@ -19,7 +20,9 @@ import {
   type ProgramProcess,
   type StepResult,
 } from '../hosts/engine.ts';
+import { SupervisorError } from '../hosts/linux/channel.ts';
 import type { Misbehavior } from './misbehavior.ts';
+import type { ProgramHosts } from './program-hosts.ts';
 import type { RequestBody } from './protocol/client.ts';
 import { bodyOf, type Envelope, envelopeOf, excerpt, parseOutputLine, ProtocolError } from './protocol/envelope.ts';
 import { isClientId } from './protocol/wire.ts';
@@ -31,7 +34,6 @@ export const INIT_CLIENT = 'c0';
 
 /** Nodes start at different times, so that clock-seeded random generators differ between them. */
 const MAX_BOOT_DELAY_MICROS = 20_000;
-const INIT_TIMEOUT_SECONDS = 10;
 const UNFINISHED_LINE_SECONDS = 5;
 const MAX_LINE_LENGTH = 2 ** 24;
 /** A time later than the end of any run. Runtimes express "wait forever" as a huge timeout. */
@@ -45,6 +47,10 @@ export interface NodeEnvironment {
   readonly kernel: Kernel;
   readonly node: Node;
   readonly engine: Engine;
+  readonly hosts: ProgramHosts;
+  readonly logs: LogWatcher;
+  /** The time that a process has to answer each request of `setup`. */
+  readonly startSeconds: number;
   /** The node's wall clock at the start of the run, in microseconds since 1970. */
   readonly epochMicros: number;
   /** The requests that each process must answer first: `init`, then the workload's setup requests. */
@@ -101,13 +107,15 @@ export class ProgramNode implements Program {
   }
 
   start(): void {
-    const { engine, folder, simulation, node } = this.#environment;
+    const { engine, folder, simulation, node, hosts } = this.#environment;
     const place: HostedPlace = {
       simulation,
       node,
       host: this.#host,
       onOutput: (stream, text) => this.#events.read(stream, text),
       onResult: (result) => this.#accept(result),
+      wake: () => this.#write('', 0),
+      openHost: (launchIn) => hosts.open(node, this.#host, launchIn),
     };
     const seed = this.#host.randomBelow(2 ** 32);
     this.#after(this.#host.randomBelow(MAX_BOOT_DELAY_MICROS), () => {
@@ -135,6 +143,7 @@ export class ProgramNode implements Program {
     this.#isStopped = true;
     this.#process?.kill();
     this.#stderr.flush();
+    this.#environment.logs.flush();
   }
 
   /** A problem of this node as an error message, with its last lines of standard error. */
@@ -212,6 +221,7 @@ export class ProgramNode implements Program {
 
   #accept(step: StepResult): void {
     this.#stderr.write(step.stderr);
+    this.#environment.logs.write('stderr', step.stderr);
     if (this.#malformed !== undefined && !this.#isStopped) return this.#misbehave('invalid-output', this.#malformed);
     for (const name of step.limits ?? []) this.#environment.onLimit(name);
     if (step.stdout !== '') this.#read(step.stdout);
@@ -238,8 +248,8 @@ export class ProgramNode implements Program {
     try {
       return call();
     } catch (error) {
-      if (!(error instanceof ProgramFailure)) throw error;
-      this.#stderr.write(error.stderr);
+      if (!(error instanceof ProgramFailure || error instanceof SupervisorError)) throw error;
+      if (error instanceof ProgramFailure) this.#stderr.write(error.stderr);
       throw new ModuleError(this.describe(`was stopped: ${error.message}`));
     }
   }
@@ -315,10 +325,11 @@ export class ProgramNode implements Program {
       return this.#environment.onReady();
     }
     this.#write(`${envelopeOf(INIT_CLIENT, this.#host.name, { ...request, msg_id: this.#setupDone + 1 }).line}\n`, 0);
-    this.#setupTimer = this.#deadline(INIT_TIMEOUT_SECONDS, () =>
+    const { startSeconds } = this.#environment;
+    this.#setupTimer = this.#deadline(startSeconds, () =>
       this.#misbehave(
         'failed-init',
-        `did not answer ${request.type} within ${INIT_TIMEOUT_SECONDS} seconds.\n` +
+        `did not answer ${request.type} within ${startSeconds} seconds.\n` +
           `Reply with ${request.type}_ok, and flush the standard output after each message.`,
       ),
     );

@@ -3,7 +3,7 @@ import { MICROS_PER_MILLI } from '../../support/units.ts';
 import type { HostContext, LiveHost } from '../definition/nodes/live-role.ts';
 import type { Machine } from '../definition/nodes/node-implementation.ts';
 import { contextOfRole, PROBE_MILLIS, startTimeoutOf } from '../definition/nodes/role-life.ts';
-import type { ServiceTest } from '../definition/tests/test.ts';
+import type { ResolvedTest } from '../definition/tests/test.ts';
 import { runningProcess } from '../hosts/node/process/context.ts';
 import { describeHost } from './commands/role-context.ts';
 import { spawnTestProcess, type TestProcess } from './test-process.ts';
@@ -16,9 +16,9 @@ export class HookProcess {
   readonly lost: string[] = [];
   readonly caller: TestProcess;
   readonly #machine: Machine;
-  readonly #test: ServiceTest;
+  readonly #test: ResolvedTest;
 
-  constructor(machine: Machine, test: ServiceTest, sharedModules: Readonly<Record<string, unknown>>) {
+  constructor(machine: Machine, test: ResolvedTest, sharedModules: Readonly<Record<string, unknown>>) {
     this.#machine = machine;
     this.#test = test;
     this.caller = spawnTestProcess(machine, test, sharedModules, 'the process of the hooks');

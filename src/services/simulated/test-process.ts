@@ -9,7 +9,7 @@ import { UNCLEAR_REDIRECTS } from '../definition/clients/http/send.ts';
 import type { Machine, SimulatedProcess, SocketCounts } from '../definition/nodes/node-implementation.ts';
 import { contentOf, isDefinedTest } from '../definition/tests/define-test.ts';
 import { completeTest } from '../definition/tests/load-test.ts';
-import type { ServiceTest, TestContent } from '../definition/tests/test.ts';
+import type { ResolvedTest, TestContent } from '../definition/tests/test.ts';
 import { withArrayMembers } from '../definition/tests/test-arrays.ts';
 import { formatUncaught } from '../hosts/node/process/call-stack.ts';
 
@@ -28,7 +28,9 @@ export const usedVariables: Set<string> = new Set();
  * Loads the modules that a test's processes share instead of each compiling a copy: this package's entry points, and
  * the test file if it is bundled. Libraries that these import on demand are still loaded per process.
  */
-export async function loadSharedModules({ file }: ServiceTest): Promise<Readonly<Record<string, unknown>>> {
+export async function loadSharedModules({
+  file,
+}: Pick<ResolvedTest, 'file'>): Promise<Readonly<Record<string, unknown>>> {
   const modules: Record<string, unknown> = {};
   for (const specifier of SHARED_ENTRIES)
     modules[specifier] = await import(entryFile(publicEntries()[specifier]!).href);
@@ -48,7 +50,7 @@ export interface TestProcess {
 /** Starts a `TestProcess`. If it exits, the run ends with a ServiceError. */
 export function spawnTestProcess(
   machine: Machine,
-  test: ServiceTest,
+  test: ResolvedTest,
   sharedModules: Readonly<Record<string, unknown>>,
   noun = 'a client process',
   settings?: Settings,

@@ -14,7 +14,14 @@ import { leadingRoleOf } from '../definition/nodes/role-life.ts';
 import { CLUSTER_FAULT_MILLIS, longFaultMillisOf } from '../definition/tests/cap-options.ts';
 import { ownFaultsOf } from '../definition/tests/defined-faults.ts';
 import { TEST_OPERATIONS } from '../definition/tests/describe-test.ts';
-import { hasCluster, hostsOf, isSupervised, type ServiceTest, supervisedRolesOf } from '../definition/tests/test.ts';
+import {
+  hasCluster,
+  hostsOf,
+  isSupervised,
+  type ResolvedTest,
+  type ServiceTest,
+  supervisedRolesOf,
+} from '../definition/tests/test.ts';
 import { mayOverlap } from '../definition/tests/test-faults.ts';
 import { CATCH_UP_MILLIS } from '../runs/replica-comparison.ts';
 import type { StartResult } from './readiness.ts';
@@ -79,7 +86,7 @@ const LONG_RUNS = [
  * The settings for running faults one at a time, before any measurement. Undefined unless the test sets `faultMillis`
  * or has a real cluster.
  */
-export function turnsOf(test: ServiceTest): Turns | undefined {
+export function turnsOf(test: ResolvedTest): Turns | undefined {
   const { faultMillis = hasCluster(test) || test.cap !== undefined ? longFaultMillisOf(test) : undefined } = test;
   if (faultMillis === undefined) return undefined;
   const role = leadingRoleOf(test);

@@ -6,7 +6,7 @@ import type { Completion } from '../../../workloads/planned-operation.ts';
 import type { SocketCounts } from '../nodes/node-implementation.ts';
 import { functionNameOf } from '../tests/call-types.ts';
 import { ServiceError } from '../tests/service-error.ts';
-import { hostsOf, type ServiceTest } from '../tests/test.ts';
+import { hostsOf, type ResolvedTest } from '../tests/test.ts';
 import type { ClientContext } from '../tests/test-definition.ts';
 import { isAbandoned, isRejection, isTimeout, outcomeOfError } from './client-errors.ts';
 
@@ -22,7 +22,7 @@ export type CallOutcome<T = unknown> = PromiseSettledResult<T> | undefined;
  */
 export class ClientContract {
   readonly codec: ValueCodec;
-  readonly #test: ServiceTest;
+  readonly #test: ResolvedTest;
   /** An error in the test file. Stored here because user code may catch the error that `pick` throws. */
   #problem: string | undefined;
   readonly #sockets: SocketCounts;
@@ -32,7 +32,7 @@ export class ClientContract {
    * @param sockets this client's socket counters, which the runner keeps up to date
    * @param settings those of the run's plan
    */
-  constructor(test: ServiceTest, sockets: SocketCounts, settings: Settings = {}) {
+  constructor(test: ResolvedTest, sockets: SocketCounts, settings: Settings = {}) {
     this.codec = codecOf(test.workload.padding, settings);
     this.#test = test;
     this.#sockets = sockets;

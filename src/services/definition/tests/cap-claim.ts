@@ -16,13 +16,13 @@ import type { History, Invocation } from '../../../history/history.ts';
 import { ModuleError } from '../../../support/errors.ts';
 import { MICROS_PER_MILLI, NANOS_PER_MILLI } from '../../../support/units.ts';
 import { failoverMillisOf } from './cap-options.ts';
-import type { ServiceTest } from './test.ts';
+import type { ResolvedTest } from './test.ts';
 
 const REJECTIONS_ADVICE =
   'if an error is a regular answer, such as a conflict, add it to the "rejections" of its operation';
 
 /** The fields of a system's claim that follow from the test's `cap`. */
-export function capClaimOf(test: ServiceTest): Omit<CapClaim, 'operations' | 'guarantees'> {
+export function capClaimOf(test: ResolvedTest): Omit<CapClaim, 'operations' | 'guarantees'> {
   const { cap, workload, limitations, maxPercentInFaults } = test;
   if (cap === undefined) return {};
   const failoverMicros = failoverMillisOf(test) * MICROS_PER_MILLI;
@@ -40,7 +40,7 @@ export function capClaimOf(test: ServiceTest): Omit<CapClaim, 'operations' | 'gu
  *
  * @throws ModuleError if a part of the choice would go unchecked
  */
-export function capGuaranteesOf(test: ServiceTest, listed: readonly Guarantee[]): readonly Guarantee[] {
+export function capGuaranteesOf(test: ResolvedTest, listed: readonly Guarantee[]): readonly Guarantee[] {
   let all: readonly Guarantee[];
   try {
     all = withCapGuarantees(test.name, { ...test.workload, ...capClaimOf(test), guarantees: listed });

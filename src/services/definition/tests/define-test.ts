@@ -160,6 +160,7 @@ export function defineTest<
   if (isAtomic(untyped)) checkAtomicOptions(untyped);
   else if (hasPrograms(untyped)) checkProgramOptions(untyped);
   else checkServiceOptions(untyped);
+  checkCap(untyped);
   return test;
 }
 
@@ -241,10 +242,8 @@ function checkGuarantees(definition: TestContent): void {
   const repeated = names.find((name, i) => names.indexOf(name) < i);
   if (repeated !== undefined) throw new TypeError(`two guarantees are named "${repeated}"; rename one.`);
   finalQueriesOf(definition);
-  for (const { roles = [] } of logPatternsOf(definition)) {
-    if (hasPrograms(definition)) throw new TypeError('noLogLine() does not apply to maelstromNode() tests.');
+  for (const { roles = [] } of logPatternsOf(definition))
     for (const role of roles) parseName('role', role, Object.keys(definition.nodes));
-  }
 }
 
 function checkFaults(definition: TestContent): void {
@@ -255,7 +254,6 @@ function checkFaults(definition: TestContent): void {
     );
   const own = ownFaultsOf(definition);
   for (const [i, { name, targets = [] }] of own.entries()) {
-    if (hasPrograms(definition)) throw new TypeError('defineFault() does not apply to maelstromNode() tests.');
     if (own.findIndex((other) => other.name === name) < i)
       throw new TypeError(`two faults are named "${name}"; rename one.`);
     if (targets !== 'leader') for (const role of targets) parseName('role', role, Object.keys(nodes));
@@ -300,14 +298,31 @@ function checkAtomicOptions(definition: TestContent): void {
     throw new TypeError('workloads.atomic() can test neither maelstromNode() nor a node with an upgrade.');
 }
 
+/** The options for which Maelstrom's protocol has no counterpart, with the reasons. */
+const NOT_IN_PROTOCOL: Readonly<Record<string, string>> = {
+  client: 'its clients send messages; use "messages"',
+  setup: 'a program can only be reached by the messages of its workload, and prepares itself at "init"',
+  replicas: 'the final operations already read every node',
+  singleRequests: 'a message needs no connection that could fail',
+  'live.links': 'faults never hit clients or services',
+  'live.machines': 'a program talks on its standard streams, so it runs on this machine',
+  'live.paceMillis': 'use "maelstrom.rate"',
+  'live.proxies': 'a program has no connections',
+  unconfined: 'a program has no connections',
+};
+
 function checkProgramOptions(definition: TestContent): void {
-  refuseOptions(definition, Object.keys(SERVICE_OPTIONS), 'does not apply to');
-  if (typeof definition.workload !== 'string') refuseOptions(definition.workload, ['padding'], 'does not apply to');
+  const given = [...Object.keys(definition), ...Object.keys(definition.live ?? {}).map((option) => `live.${option}`)];
+  const option = given.find((name) => Object.hasOwn(NOT_IN_PROTOCOL, name));
+  if (option !== undefined)
+    throw new TypeError(`"${option}" does not apply to maelstromNode() tests: ${NOT_IN_PROTOCOL[option]}.`);
 }
 
 function checkServiceOptions(definition: TestContent): void {
   const { nodes, client, live = {} } = definition;
-  refuseOptions(definition, Object.keys(PROGRAM_OPTIONS), 'applies only to');
+  const ofPrograms = Object.keys(PROGRAM_OPTIONS).find((option) => option in definition);
+  if (ofPrograms !== undefined)
+    throw new TypeError(`"${ofPrograms}" applies only to maelstromNode() tests; remove it.`);
   if (client === undefined ? librariesOf(definition).length !== 1 : typeof client !== 'function')
     throw new TypeError(
       '"client" must be a function that returns one function for each operation. Only a test with one library() can omit it.',
@@ -318,7 +333,6 @@ function checkServiceOptions(definition: TestContent): void {
     parseName('role', to, Object.keys(nodes));
   }
   checkReplicas(definition);
-  checkCap(definition);
 }
 
 function checkReplicas({ nodes, replicas }: TestContent): void {
@@ -344,11 +358,6 @@ function checkCap(definition: TestContent): void {
   capRolesOf(definition);
   if (live?.links?.some(([from]) => from === CLIENTS) === true)
     throw new TypeError(`with "cap", clients must always reach their home; remove '${CLIENTS}' from "live.links".`);
-}
-
-function refuseOptions(definition: object, options: readonly string[], relation: string): void {
-  const given = options.find((option) => option in definition);
-  if (given !== undefined) throw new TypeError(`"${given}" ${relation} maelstromNode() tests; remove it.`);
 }
 
 /** Validates the option `live.machines`. @throws TypeError; UnknownNameError for an unknown host */

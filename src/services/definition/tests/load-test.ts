@@ -56,6 +56,7 @@ export function completeTest(definition: TestContent, origin: TestOrigin): Test 
     name: exportName === 'default' ? name : `${name}/${variantName(exportName)}`,
     clients: Number.parseInt(clients, 10) * (clients.endsWith('n') ? allHosts(definition).length : 1),
     hasFixedClients: (overrides.clients ?? definition.clients) !== undefined,
+    hasFixedTimeout: definition.timeoutMillis !== undefined,
     statesGuarantees: definition.guarantees !== undefined,
     recoveryMillis,
     ...(overrides.timeLimitMillis !== undefined && { timeLimitMillis: overrides.timeLimitMillis }),
@@ -64,10 +65,10 @@ export function completeTest(definition: TestContent, origin: TestOrigin): Test 
   return test.cap === undefined ? test : withCapDefaults(test);
 }
 
-/** Gives each server enough clients and operations. A cluster has enough operations by default. */
+/** Gives each server enough clients and operations. Clusters and programs have enough operations by default. */
 function withCapDefaults(test: Test): Test {
   const clients = test.hasFixedClients ? test.clients : CAP_CLIENTS_PER_HOST * entryHostsOf(test).length;
-  const operations = hasCluster(test) ? {} : { operations: CAP_OPERATIONS_PER_CLIENT * clients };
+  const operations = hasCluster(test) || hasPrograms(test) ? {} : { operations: CAP_OPERATIONS_PER_CLIENT * clients };
   return { ...operations, ...test, clients, hasFixedClients: true };
 }
 

@@ -8,7 +8,7 @@ import { SCHEDULE_NAMES } from '../../../nemesis/schedules/catalogue.ts';
 import type { NodeImplementation } from '../nodes/node-implementation.ts';
 import { hasDeepSearch } from './deep-search.ts';
 import { faultNamesOf, rolesOfDefined } from './defined-faults.ts';
-import { hasCluster, hasPrograms, isDependency, type ServiceTest, type Test, type TestContent } from './test.ts';
+import { hasCluster, hasPrograms, isDependency, type ResolvedTest, type Test, type TestContent } from './test.ts';
 
 type Nodes = Pick<Test, 'nodes' | 'targets'> & Partial<Pick<Test, 'faults'>>;
 
@@ -70,13 +70,13 @@ export function rolesHitBy(kind: FaultKind, test: Nodes): readonly string[] {
  * Whether faults that normally run one at a time may sometimes overlap. That is not always safe, because two faults at
  * once can leave a correct cluster without a majority.
  */
-export function mayOverlap(test: ServiceTest): boolean {
+export function mayOverlap(test: ResolvedTest): boolean {
   const parts = [...test.workload.guarantees, ...test.guarantees, ...Object.values(test.nodes).map(({ live }) => live)];
   return test.faultLimits?.overlap ?? (hasCluster(test) && !parts.some((one) => one?.assumesSingleFaults === true));
 }
 
 /** The fault limits for a simulated test. Faults may overlap by default, unless the test runs them one at a time. */
-export function faultLimitsOf(test: ServiceTest): TestFaultLimits {
+export function faultLimitsOf(test: ResolvedTest): TestFaultLimits {
   const takesTurns = ((test.faultMillis ?? test.cap) !== undefined && !hasDeepSearch(test)) || hasCluster(test);
   return { ...test.faultLimits, ...(takesTurns && { overlap: mayOverlap(test) }) };
 }

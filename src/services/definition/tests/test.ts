@@ -24,6 +24,8 @@ export interface TestOverrides extends Pick<LiveSettings, 'timeLimitMillis' | 'p
   readonly isExhaustive?: boolean;
   /** Whether a live run saves the disks of its hosts after a violation. */
   readonly archivesData?: boolean;
+  /** Whether Maelstrom programs run in real time, as with `--live`. */
+  readonly isLive?: boolean;
 }
 
 /** Everything that another thread or process needs to load a test again. Plain data. */
@@ -45,16 +47,21 @@ type Defaulted = 'name' | 'guarantees' | 'faults' | 'targets' | 'clients' | 'tim
 export interface Test extends Omit<TestContent, Defaulted>, Required<Pick<TestContent, Defaulted>>, TestOrigin {
   /** Whether the test or a flag sets `clients`. */
   readonly hasFixedClients: boolean;
+  /** Whether the test sets `timeoutMillis`. */
+  readonly hasFixedTimeout: boolean;
   /** Whether the test sets `guarantees`, even to an empty list. */
   readonly statesGuarantees: boolean;
   /** Whether `faults` includes the defaults. The simulation then adds call faults and thread stalls to them. */
   readonly hasDefaultFaults: boolean;
 }
 
-/** A test whose nodes speak TCP, and whose clients are functions. It can run simulated or live. */
-export interface ServiceTest extends Omit<Test, 'workload' | 'client'>, Required<Pick<Test, 'client'>> {
+/** A test whose workload is an object, even if its definition only names one. */
+export interface ResolvedTest extends Omit<Test, 'workload'> {
   readonly workload: Workload & Partial<AtomicWorkload>;
 }
+
+/** A test whose nodes speak TCP, and whose clients are functions. It can run simulated or live. */
+export interface ServiceTest extends Omit<ResolvedTest, 'client'>, Required<Pick<Test, 'client'>> {}
 
 /** The host names of a role's nodes. */
 export function hostsOf({ nodes }: Pick<Test, 'nodes'>, role: string): readonly string[] {

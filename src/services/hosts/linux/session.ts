@@ -35,6 +35,8 @@ export interface Isolation {
   readonly visible: readonly string[];
   /** Additional folders that are treated like `folder`. */
   readonly stateFolders: readonly string[];
+  /** Whether its programs talk on their standard streams. They then have no network. */
+  readonly hasInput?: boolean | undefined;
 }
 
 export interface Launch {
@@ -83,10 +85,14 @@ export class SupervisorSession {
     return `/proc/${this.#pid}/root`;
   }
 
+  get hasEnded(): boolean {
+    return this.#channel === undefined;
+  }
+
   /** Call this first. Returns `root`. */
-  isolate({ name, address, diskMebibytes, folder, visible, stateFolders }: Isolation): string {
+  isolate({ name, address, diskMebibytes, folder, visible, stateFolders, hasInput = false }: Isolation): string {
     const bytes = encodeStrings([name, folder, ...visible, ...stateFolders]);
-    this.send({ type: 'isolate', values: [address, diskMebibytes, visible.length], bytes });
+    this.send({ type: 'isolate', id: Number(hasInput), values: [address, diskMebibytes, visible.length], bytes });
     this.flush();
     this.#isIsolated = true;
     copyFileSync(buildPreload(), this.root + PRELOAD);

@@ -58,6 +58,7 @@ export function openWasiEngine({ path, args }: ProgramSpec, limits: WasiLimits =
   return {
     name: 'wasi',
     isExact: true,
+    hasDisk: true,
     start({ seed, disk }) {
       const options = { module, args, seed, disk };
       return patched ? new GoProcess(options, maxJumps) : new WorkerProcess(options, timeoutMillis);

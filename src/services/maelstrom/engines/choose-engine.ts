@@ -6,7 +6,7 @@ import { ModuleError } from '../../../support/errors.ts';
 import { findProgram } from '../../../support/find-program.ts';
 import { memoized } from '../../../support/memoized.ts';
 import { type Engine, type EngineName, ProgramFailure, type ProgramSpec } from '../../hosts/engine.ts';
-import { whyNoSupervisor } from '../../hosts/linux/availability.ts';
+import { whyNoHosts, whyNoSupervisor } from '../../hosts/linux/availability.ts';
 import { buildGoPackage } from '../../hosts/wasi/build-go-package.ts';
 import { openWasiEngine } from '../../hosts/wasi/wasi-engine.ts';
 import { isTypeScript } from '../../support/modules/project.ts';
@@ -14,7 +14,7 @@ import { confineProgram, isFile } from './confine-program.ts';
 import { openNodeEngine } from './node-engine.ts';
 import { openRealTimeEngine } from './real-time/real-time-engine.ts';
 import { resolveCommand } from './resolve-command.ts';
-import { openSupervisorEngine } from './supervisor-engine.ts';
+import { openHostEngine, openSupervisorEngine } from './supervisor-engine.ts';
 
 export interface EngineChoice {
   readonly engine: Engine;
@@ -94,6 +94,8 @@ function scriptOf(command: ProgramSpec, named: ProgramSpec): ProgramSpec | undef
 }
 
 function openNative(command: ProgramSpec, forced: EngineName | undefined): Pick<EngineChoice, 'engine' | 'reason'> {
+  if (forced !== 'real-time' && whyNoHosts() === undefined)
+    return { engine: openHostEngine(command), reason: undefined };
   const reason = forced === 'real-time' ? 'the real-time engine was requested' : whyNoSupervisor();
   if (reason === undefined) return { engine: openSupervisorEngine(confineProgram(command)), reason };
   if (forced === 'supervisor') throw new ProgramFailure(`${reason}.`);

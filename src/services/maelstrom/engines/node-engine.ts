@@ -89,5 +89,5 @@ class HostedProcess extends BootedMachine implements ProgramProcess {
 }
 
 export function openNodeEngine(program: ProgramSpec): Engine {
-  return { name: 'node', isExact: true, start: ({ place }) => new HostedProcess(program, place) };
+  return { name: 'node', isExact: true, hasDisk: true, start: ({ place }) => new HostedProcess(program, place) };
 }

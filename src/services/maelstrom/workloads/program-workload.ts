@@ -10,6 +10,7 @@ import type { Message } from '../../../simulation/request.ts';
 import type { PlannedClient } from '../../../simulation/topology.ts';
 import { UnknownNameError } from '../../../support/unknown-name-error.ts';
 import type { Client } from '../../../workloads/client-program.ts';
+import type { ValueCodec } from '../../../workloads/padding.ts';
 import type { Workload } from '../../../workloads/workload.ts';
 import type { OperationMessages } from '../../definition/tests/test-definition.ts';
 import { MaelstromClient, NodeConnection, type Perform, type RequestBody } from '../protocol/client.ts';
@@ -41,10 +42,17 @@ export interface ProgramWorkload {
   /** The workload, including the guarantees that apply to every program. */
   readonly workload: Workload;
   readonly tradeoffs: readonly Tradeoff[];
+  /** How long Maelstrom's clients wait for a reply. */
+  readonly timeoutMicros: number;
   /** The requests that each node receives after `init`. They are sent again after every restart. */
   readonly setup: (nodeIds: readonly string[]) => readonly RequestBody[];
   /** Creates the clients of one run, for `addClients`. Each sends its requests to its `home`. */
-  readonly clients: (wire: Wire) => (host: Host<Message>, client: PlannedClient) => Client;
+  readonly clients: (wire: Wire, options: ClientOptions) => (host: Host<Message>, client: PlannedClient) => Client;
+}
+
+interface ClientOptions {
+  readonly timeoutMicros: number;
+  readonly codec: ValueCodec;
 }
 
 /** A workload of the catalogue, and how its operations become messages. */
@@ -84,13 +92,22 @@ export function programWorkload(definition: ProgramWorkloadDefinition): ProgramW
     },
     tradeoffs: [...MESSAGE_STATISTICS, ...tradeoffs],
     setup,
-    clients(wire) {
+    timeoutMicros,
+    clients(wire, options) {
       const sessionOf = definition.sessions();
       return (host, { home }) => {
-        const connection = new NodeConnection(host, wire, home, timeoutMicros);
-        return new MaelstromClient(connection, workload.operations, sessionOf(connection));
+        const connection = new NodeConnection(host, wire, home, options.timeoutMicros);
+        return new MaelstromClient(connection, workload.operations, withCodec(sessionOf(connection), options.codec));
       };
     },
+  };
+}
+
+/** Pads the values of requests, and takes the padding off those of replies. */
+function withCodec(perform: Perform, codec: ValueCodec): Perform {
+  return function* (operation) {
+    const completion = yield* perform({ ...operation, value: codec.encode(operation.value) });
+    return { ...completion, value: codec.decode(completion.value, operation.value) };
   };
 }
 

@@ -92,7 +92,7 @@ export class HostDisk extends PageCache {
   #replacedBytes = 0;
 
   constructor(
-    { disk, host, logs }: BootedMachine,
+    { disk, host, logs }: Pick<BootedMachine, 'disk' | 'host' | 'logs'>,
     session: SupervisorSession,
     folders: HostFolders,
     onWipe: () => void,

@@ -4,13 +4,19 @@ import { NotSimulatedError, ServiceError } from '../../definition/tests/service-
 import { aliasesOf, allHosts, type Test } from '../../definition/tests/test.ts';
 import { SupervisorError } from '../../hosts/linux/channel.ts';
 import { stateFolders, temporaryEntries } from '../../hosts/linux/real-paths.ts';
-import { HOST_FOLDER, type Launch, type SessionOptions, SupervisorSession } from '../../hosts/linux/session.ts';
+import {
+  HOST_FOLDER,
+  type Isolation,
+  type Launch,
+  type SessionOptions,
+  SupervisorSession,
+} from '../../hosts/linux/session.ts';
 import { parseAddress } from '../../hosts/tcp/addresses.ts';
 import { writeFiles } from '../../support/folder-image.ts';
 import { machineFiles } from './machine-files.ts';
 import { describeHost } from './role-context.ts';
 
-interface HostOptions extends SessionOptions {
+interface HostOptions extends SessionOptions, Pick<Isolation, 'hasInput'> {
   readonly diskMebibytes: number;
   /** Whether the home folder and the /var folders are writable. */
   readonly hasStateFolders: boolean;
@@ -28,6 +34,7 @@ export function openHost(test: Test, name: string, options: HostOptions): { sess
     name,
     address: parseAddress(addressOf(name)),
     diskMebibytes: options.diskMebibytes,
+    hasInput: options.hasInput,
     folder: realpathSync(dirname(test.file)),
     visible: temporaryEntries([dirname(test.file), ...mentioned, ...links.values()]),
     stateFolders: options.hasStateFolders ? stateFolders(options.launches.map(({ env }) => env)) : [],

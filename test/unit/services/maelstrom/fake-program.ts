@@ -72,6 +72,7 @@ export function fakeProgram(handle: Handler, flags: FakeFlags = {}, name: Engine
   const engine: Engine = {
     name,
     isExact: name !== 'real-time',
+    hasDisk: name === 'wasi' || name === 'node',
     start(options) {
       const process = new FakeProcess(options);
       processes.push(process);

@@ -69,7 +69,8 @@ void register_handlers(void) {
   if (is_isolated())
     add_lists((const Call *[]){file_change_calls, file_size_calls, file_time_calls, mapping_calls, open_calls,
                                option_calls, proc_calls, socket_calls, status_calls, NULL});
-  else add_lists((const Call *[]){no_network_calls, virtual_id_calls, NULL});
+  else add_lists((const Call *[]){virtual_id_calls, NULL});
+  if (!has_network()) add_lists((const Call *[]){no_network_calls, NULL});
 }
 
 // Returns NULL for a call that is left to the kernel.

@@ -18,10 +18,13 @@
 // Programs see this user, since some refuse to run as root. They have the rights of the real one.
 enum { NOBODY = 65534 };
 
-static bool has_namespaces;
+static bool has_namespaces, talks_on_streams;
 static uint32_t host_address;
 
 bool is_isolated(void) { return has_namespaces; }
+
+// Otherwise its programs talk on their standard streams.
+bool has_network(void) { return has_namespaces && !talks_on_streams; }
 
 // In host byte order.
 uint32_t own_address(void) { return host_address; }
@@ -44,10 +47,11 @@ static void enter_namespaces(void) {
   _exit(0);
 }
 
-void isolate(uint32_t address, const char *name, const Mounts *mounts) {
+void isolate(uint32_t address, const char *name, const Mounts *mounts, bool has_input) {
   ASSERT(!has_namespaces);
   ASSERT(!processes);
   has_namespaces = true;
+  talks_on_streams = has_input;
   host_address = address;
   umask(022);
   enter_namespaces();

@@ -116,7 +116,7 @@ static void handle(Message message, char *bytes) {
     char **strings = strings_of(bytes, message.length);
     Mounts mounts = {
         .disk_mebibytes = values[1], .test_folder = strings[1], .paths = strings + 2, .visible_count = values[2]};
-    return isolate(values[0], strings[0], &mounts);
+    return isolate(values[0], strings[0], &mounts, message.id);
   }
   case SEED:
     seed = (uint32_t)values[0];
@@ -134,6 +134,7 @@ static void handle(Message message, char *bytes) {
     close_all_windows();
     check_mappings();
     kill_all();
+    drop_input();
     report_all_mapped_writes();
     drop_all_copies();
     return report_closed_sockets();

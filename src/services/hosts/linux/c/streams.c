@@ -8,6 +8,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <string.h>
+#include <sys/ioctl.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -28,7 +29,7 @@ void open_streams(void) {
   }
   fcntl(input_pipe, F_SETFL, O_NONBLOCK);
   // Servers get no input, as in a live run.
-  if (is_isolated()) program_streams[STDIN_FILENO] = open("/dev/null", O_RDONLY | O_CLOEXEC);
+  if (has_network()) program_streams[STDIN_FILENO] = open("/dev/null", O_RDONLY | O_CLOEXEC);
 }
 
 // Called in a new process, before its exec.
@@ -42,6 +43,14 @@ int output_stream_of(const File *file) {
 }
 
 void add_input(const char *bytes, size_t length) { memcpy(extend(&input, length), bytes, length); }
+
+// The next process must not get what was sent to one that has been killed.
+void drop_input(void) {
+  fed = input.length = 0;
+  char unread[4096];
+  for (int count; program_streams[STDIN_FILENO] && ioctl(input_pipe, FIONREAD, &count) == 0 && count > 0;)
+    if (read(program_streams[STDIN_FILENO], unread, sizeof unread) <= 0) break;
+}
 
 // Moves as much input into the pipe as fits.
 void feed_input(void) {

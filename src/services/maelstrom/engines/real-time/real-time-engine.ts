@@ -112,5 +112,10 @@ class RealTimeProcess implements ProgramProcess {
  * simulation. The process sees the machine's clocks and randomness, so runs do not repeat.
  */
 export function openRealTimeEngine(program: ConfinedProgram): Engine {
-  return { name: 'real-time', isExact: false, start: ({ folder }) => new RealTimeProcess(program, folder) };
+  return {
+    name: 'real-time',
+    isExact: false,
+    hasDisk: false,
+    start: ({ folder }) => new RealTimeProcess(program, folder),
+  };
 }
