@@ -88,7 +88,7 @@ export const LINUX_LIMITS: Readonly<Record<string, Limit>> = {
     difference: "a write through the mapping may not update the file's timestamps until the next msync",
   },
   'real-files': {
-    feature: 'files in a Maelstrom node',
+    feature: 'files in a Maelstrom node, on a machine without user namespaces',
     difference: 'their timestamps use the real clock, and a crash never loses their unsynced writes',
   },
   'read-only': {

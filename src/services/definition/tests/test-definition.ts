@@ -202,14 +202,14 @@ export interface TestDefinition<
    */
   readonly faultMillis?: number;
   /**
-   * What simulated disks preserve after a power loss. `posix` (default) guarantees only synced data. With `ordered`,
+   * What simulated disks preserve after a power loss. `posix` (default for services) guarantees only synced data. With `ordered`,
    * syncing a new file also persists its name, as on ext4. `safe-append` additionally ensures that appends never leave
    * zeros, which ext4 does not promise. See docs/reference/disk.md.
    */
   readonly fileSystem?: FileSystemName;
-  /** How long a client waits for an operation. Default: 2,000. Maelstrom programs use Maelstrom's timeouts. */
+  /** How long a client waits for an operation. Default: 2,000, or Maelstrom's timeouts for its programs. */
   readonly timeoutMillis?: number;
-  /** Timeout for each host to become ready, and for startup hooks. Default: 120,000 (simulated `node()`: 60,000). */
+  /** Timeout for each host to become ready, and for startup hooks. Default: 120,000 (simulated `node()`: 60,000; Maelstrom programs: 10,000). */
   readonly startTimeoutMillis?: number;
   /** Time between the last fault and the final operations, to reconnect and finish queued work. Default: 10,000. */
   readonly recoveryMillis?: number;
