@@ -1,5 +1,5 @@
 // The command with real programs. The fake engine of test/unit/services/maelstrom covers the details.
-import { copyFileSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { copyFileSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { readCaseFile } from '../../src/search/cases/case-file.ts';
@@ -12,12 +12,15 @@ const ECHO = 'maelstrom test -w echo --node-count 1 --time-limit 2 --recovery 0 
 const CASE = 'reports/cases/maelstrom-echo-none-1';
 
 /** A folder with the fixture, and a function that runs a command line there. Only single quotes group words. */
-function workspace(): { folder: string; capcheck: (line: string) => Promise<Finished> } {
+function workspace(): { folder: string; capcheck: (line: string, env?: object) => Promise<Finished> } {
   const folder = temporaryFolder();
   copyFileSync('test/fixtures/programs/echo.sh', join(folder, 'echo.sh'));
   const wordsOf = (line: string): string[] =>
     [...line.matchAll(/'([^']*)'|\S+/g)].map(([word, quoted]) => quoted ?? word);
-  return { folder, capcheck: (line) => runBuiltCli(wordsOf(line), { cwd: folder, env: { TMPDIR: folder } }) };
+  return {
+    folder,
+    capcheck: (line, env) => runBuiltCli(wordsOf(line), { cwd: folder, env: { TMPDIR: folder, ...env } }),
+  };
 }
 
 /** The command that an output suggests after this label. */
@@ -132,11 +135,10 @@ test.skipIf(process.platform === 'win32')(
   async () => {
     const { folder, capcheck } = workspace();
     // Fails only in the second process, after the preflight. A repetition would pass.
-    const once = `[ -e ${folder}/1 ] && [ ! -e ${folder}/2 ] && : > ${folder}/2 && exit 7; : > ${folder}/1`;
-    const { code, out, err } = await capcheck(`${ECHO} --engine real-time -- '${once}' 1`);
+    const once = `[ -n "$FAILS" ] && [ -e ${folder}/1 ] && [ ! -e ${folder}/2 ] && : > ${folder}/2 && exit 7; : > ${folder}/1`;
+    const { code, out, err } = await capcheck(`${ECHO} --engine real-time -- '${once}' 1`, { FAILS: '1' });
     expect(code, err).toBe(1);
     expect(out).toContain('Runs cannot be replayed exactly');
-    expect(existsSync(join(folder, '2'))).toBe(true);
     const caseFile = 'reports/runs/maelstrom-echo/seed-1/case.json';
     expect(readFileSync(join(folder, caseFile), 'utf8')).toContain('n0 exited with code 7');
     const shrunk = await capcheck(`shrink ${caseFile} --attempts 1 --bin ./echo.sh -- '${once}' 1`);
@@ -146,8 +148,9 @@ test.skipIf(process.platform === 'win32')(
 
 test.skipIf(process.platform === 'win32')('Ctrl-C in the middle of a run leaves no folder', async () => {
   const { folder, capcheck } = workspace();
-  const { out } = await capcheck(`${ECHO} --engine real-time -- 'pwd > ${folder}/cwd; kill -s INT $PPID' 1`);
+  const { out } = await capcheck(
+    `${ECHO} --engine real-time -- 'pwd | grep -q capcheck-program && kill -s INT $PPID' 1`,
+  );
   expect(out).toBe('');
-  expect(readFileSync(join(folder, 'cwd'), 'utf8')).toContain('capcheck-program');
   await expectCleanUp(folder);
 });

@@ -3,6 +3,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
 import { attempt } from '../../support/attempt.ts';
+import { optionalCacheFolder } from '../../support/build-cache.ts';
 import { entryFile } from '../../support/package-files.ts';
 import { SERVICE_PROGRAMS } from './programs.ts';
 
@@ -35,11 +36,11 @@ export function killAfterThisProcess(pids: readonly number[], warning?: NodeJS.S
  */
 export function nodeArgv(file: string, ...imported: readonly string[]): readonly string[] {
   const hasTypeScript = [file, ...imported].some((path) => /\.[cm]?tsx?$/.test(path));
-  return [
-    process.execPath,
-    ...(hasTypeScript ? ['--import', entryFile(SERVICE_PROGRAMS.jitiRegister).href] : []),
-    file,
-  ];
+  if (!hasTypeScript) return [process.execPath, file];
+  const loader = new URL(entryFile(SERVICE_PROGRAMS.jitiRegister));
+  const cache = optionalCacheFolder('services');
+  if (cache !== undefined) loader.searchParams.set('cache', cache);
+  return [process.execPath, '--import', loader.href, file];
 }
 
 /** Quotes words for a POSIX shell. */
