@@ -12,3 +12,11 @@ test('each error in a test file has one readable message, and valid tests have n
   expect(messages).not.toEqual([]);
   expect(typeErrors(modules)).toEqual(messages.map((message) => expect.stringContaining(message)));
 });
+
+test('a matcher returns a promise exactly where those of Vitest do', () => {
+  const source = `import 'capcheck/vitest';
+    import { expect } from 'vitest';
+    export const later: Promise<void> = expect(Promise.resolve([])).resolves.not.toBeLinearizable('register');
+    export const now: void = expect([]).toBeLinearizable('register');`;
+  expect(typeErrors(new Map([[resolve('test/fixtures/types/matchers.ts'), source]]))).toEqual([]);
+});

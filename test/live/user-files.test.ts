@@ -121,7 +121,7 @@ test('what has no overlay is read-only', ({ skip }) => {
   skip(prefix === undefined, 'requires namespaces');
   const { script } = planOverlays(temporaryFolder(), []);
   const probe = 'for folder in /usr /etc /tmp; do test -w $folder && echo $folder; done';
-  const [program = '', ...args] = [...prefix!, 'sh', '-c', `${script}\n${probe}`];
+  const [program, ...args] = [...prefix!, 'sh', '-c', `${script}\n${probe}`];
   expect(spawnSync(program, args, { encoding: 'utf8' }).stdout).toBe('/tmp\n');
 });
 

@@ -1,40 +1,11 @@
 // Keeps the processes of a run away from stores that it did not start, such as a developer's own.
 import { existsSync, readFileSync } from 'node:fs';
-import { readEnvFiles } from '../support/env-files.ts';
 import { runProgram } from '../support/processes.ts';
+import { STORE_PORTS } from '../support/store-variables.ts';
 import { canListen, isFree, LOOPBACK } from './proxies/ports.ts';
 import { STORE_SOCKET } from './proxies/redirect.ts';
 
-/** The default port for each store URL scheme. */
-export const STORE_PORTS: ReadonlyMap<string, number> = new Map([
-  ...['postgres', 'postgresql', 'postgis', 'pgsql', 'psql'].map((scheme) => [scheme, 5432] as const),
-  ...['mysql', 'mariadb', 'trilogy'].map((scheme) => [scheme, 3306] as const),
-  ...['redis', 'rediss', 'valkey'].map((scheme) => [scheme, 6379] as const),
-  ['mongodb', 27_017],
-]);
-
-const STORE = '(DB|DATABASE|DATASOURCE|POSTGRES(QL)?|PG|MYSQL|MARIADB|REDIS|VALKEY|MONGO(DB)?|BROKER|CACHE)';
-const LOCATION = '(URL|URI|DSN|HOST|HOSTNAME|SERVER|ADDR|ADDRESS|PORT|SOCKET)';
-const STORE_LOCATION = new RegExp(`(^|_)${STORE}_?(\\w+_)?${LOCATION}$`, 'i');
-const STORE_VARIABLE = new RegExp(`^PG[A-Z]+$|${STORE_LOCATION.source}`, 'i');
-const STORE_ADDRESS = new RegExp(
-  `^jdbc:|\\b(${[...STORE_PORTS.keys()].join('|')})[\\w+]*://|@(tcp|unix)\\(|\\b(dbname|database)=`,
-  'i',
-);
-/**
- * Matches proxy variables, which would send requests elsewhere, and `PORT`, which would move a server to a port that
- * the test does not expect.
- */
-const ROUTING_VARIABLE = /^((https?|all)_proxy|port)$/i;
-
 const MOUNT_TRIES = 3;
-
-/** Removes the variables that locate a store, so that neither commands nor hooks inherit them. */
-export function forgetForeignStores(env: NodeJS.ProcessEnv): void {
-  for (const [name, value = ''] of Object.entries(env))
-    if (STORE_VARIABLE.test(name) || ROUTING_VARIABLE.test(name) || STORE_ADDRESS.test(value))
-      Reflect.deleteProperty(env, name);
-}
 
 /** Variables that stop the PostgreSQL and MySQL C clients from finding a server unless they are given a port. */
 export function deadDefaults(closedPort: number): Readonly<Record<string, string>> {
@@ -69,14 +40,4 @@ export function findListeningStore(): string | undefined {
   const isTaken = (port: number): boolean => !(process.platform === 'linux' ? canListen(LOOPBACK, port) : isFree(port));
   const port = [...STORE_PORTS.values()].find(isTaken);
   return port === undefined ? undefined : `a server is listening on port ${port}`;
-}
-
-/** Describes a variable in a `.env` file of the folder that locates a store, unless `env` overrides it. */
-export function findStoreInEnvFiles(folder: string, env: Readonly<Record<string, unknown>>): string | undefined {
-  for (const { path, env: variables } of readEnvFiles(folder))
-    for (const [name, value = ''] of Object.entries(variables)) {
-      const locatesStore = STORE_LOCATION.test(name) || STORE_ADDRESS.test(value);
-      if (locatesStore && env[name] === undefined && !/^(sqlite|file|$)/.test(value)) return `${path} sets ${name}`;
-    }
-  return undefined;
 }

@@ -1,7 +1,7 @@
 // Replaces the test's host names and ports with real addresses in a command line and its environment. See
 // docs/reference/proxies.md for the supported forms. A host name is only ever replaced together with its port, because
 // 127.0.0.1 with a default port could be the user's own store.
-import { STORE_PORTS } from '../foreign-stores.ts';
+import { STORE_PORTS } from '../../support/store-variables.ts';
 import { LOOPBACK } from './ports.ts';
 
 /** The run's hosts and ports, from the point of view of one process. */

@@ -1,4 +1,4 @@
-import { describe, expect, expectTypeOf, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { simulate } from '../../../../src/api/vitest.ts';
 import { checkLinearizability } from '../../../../src/checkers/linearizability/check-linearizability.ts';
 import { History } from '../../../../src/history/history.ts';
@@ -66,12 +66,6 @@ describe('matchers', () => {
     const guarantees = guaranteesNamed('minority-refuses').map((one) => ({ ...one, appliesTo: () => false }));
     expect(() => expect(registerHistory(1)).toSatisfyClaim({ guarantees: [] })).toThrow('at least one guarantee');
     expect(() => expect(registerHistory(1)).toSatisfyClaim({ guarantees })).toThrow('no guarantee applies');
-  });
-
-  it('should return a promise after .resolves', async () => {
-    const assertion = expect(Promise.resolve(registerHistory(1))).resolves.toBeLinearizable('register');
-    expectTypeOf(assertion).toEqualTypeOf<Promise<void>>();
-    await assertion;
   });
 
   it('should find an anomaly by its kind', () => {

@@ -1,7 +1,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
-import { findStoreInEnvFiles } from '../../../../src/services/live/foreign-stores.ts';
+import { findStoreInEnvFiles } from '../../../../src/services/support/store-variables.ts';
 import { findPrivateFiles } from '../../../../src/services/live/remote/remote-disks.ts';
 import { temporaryFolder } from '../../../helpers/temporary-folder.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { forgetForeignStores } from '../../../../src/services/live/foreign-stores.ts';
+import { forgetForeignStores } from '../../../../src/services/support/store-variables.ts';
 import {
   type AddressBook,
   translateArguments,

@@ -3,7 +3,7 @@
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { parentPort } from 'node:worker_threads';
 import { attempt } from '../../../../support/attempt.ts';
-import { forgetForeignStores } from '../../../live/foreign-stores.ts';
+import { forgetForeignStores } from '../../../support/store-variables.ts';
 import { Phase, type ProcessEvent, type StartRequest, type WorkerCommand } from './messages.ts';
 
 const HAS_PROCESS_GROUPS = process.platform !== 'win32';
