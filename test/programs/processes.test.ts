@@ -56,7 +56,7 @@ describe.each(['supervisor', 'real-time'] as const)('%s', (name) => {
     const folder = temporaryFolder();
     const script = `
       import { chooseEngine } from './src/services/maelstrom/engines/choose-engine.ts';
-      const { engine } = chooseEngine({ path: '/bin/sh', args: ['-c', 'sleep 1000 & touch ready; while :; do :; done'] }, '${name}');
+      const { engine } = chooseEngine({ path: '/bin/sh', args: ['-c', 'sleep 1000 & while :; do :; done'] }, '${name}');
       engine.start({ seed: 1, folder: () => ${JSON.stringify(folder)} }).step({ monotonicMicros: 0, wallMicros: 0 }, '');
       setInterval(() => {}, 1000);`;
     const file = join(temporaryFolder(), 'capcheck.mjs');
@@ -74,7 +74,7 @@ describe.each(['supervisor', 'real-time'] as const)('%s', (name) => {
     const capcheck = spawn(process.execPath, [file], { stdio: 'inherit' });
     onTestFinished(() => void capcheck.kill('SIGKILL'));
 
-    await expect.poll(() => readdirSync(folder), POLL).toEqual(['ready']);
+    await expect.poll(() => processesIn(folder).length, POLL).toBe(2);
     capcheck.kill('SIGKILL');
     await once(capcheck, 'exit');
     await expect.poll(() => processesIn(folder), POLL).toEqual([]);
