@@ -104,7 +104,7 @@ test('the overview follows a failure until it is fixed, and does not trust a sea
   expect(statuses()).toEqual(['still failing']);
   for (const source of [BUGGY, `${BUGGY}// An edit.`]) {
     edit(source);
-    expect((await capcheck(BLIND)).code).toBe(0);
+    expect((await capcheck(BLIND)).code).toBe(source === BUGGY ? 0 : 1);
     expect(statuses()).toEqual(['still failing']);
     expect(textOf(between(index(), '<h1', '</h1>'))).toMatch(
       /1 saved case of tickets still fails|violated a guarantee/,

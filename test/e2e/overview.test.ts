@@ -9,13 +9,18 @@ import { scaled } from '../helpers/scale.ts';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';
 
 const SOURCE = readFileSync(new URL('../fixtures/editable-ids.ts', import.meta.url), 'utf8');
-const EDITIONS = ['buggy', 'buggy too', 'correct', 'correct too', 'unchecked'] as const;
-type Edition = (typeof EDITIONS)[number];
+const EDITIONS = ['buggy', 'buggy too', 'correct', 'correct too', 'unchecked', 'buggy twice', 'throwing'] as const;
+type Edition = (typeof EDITIONS)[number] | 'correct twice';
 
 const RUN = 'run ids.ts --ops 12 --workers 1 --no-shrink --out reports';
 /** The bug needs a restart, so only the long search finds it. */
 const LONG = `${RUN} --faults power-flicker --seeds 1..3`;
 const SHORT = `${RUN} --faults none --seeds 1..1`;
+/** Only this search finds the second bug, which has the same anomaly, and the error. */
+const BUSY = `${RUN.replace('12', '40')} --faults none --seeds 2..2`;
+const OTHER = 'run synod --ops 5 --faults none --seeds 1..1 --workers 1 --out reports';
+
+const STATUS = /<li><b class="verdict \w+">(.*?): </g;
 
 function expectCode(code: number, expected: number): void {
   expect(code, 'exit code').toBe(expected);
@@ -54,12 +59,16 @@ class Project {
     return readFileSync(this.path('reports/index.html'), 'utf8');
   }
 
+  get systemPage(): string {
+    return readFileSync(this.path('reports/system-ids.html'), 'utf8');
+  }
+
   get headline(): string {
     return textOf(between(this.index, '<h1 class="sentence">', '</h1>')).trim();
   }
 
   get statuses(): readonly string[] {
-    return everyMatch(this.index, /<li><b class="verdict \w+">(.*?): </g);
+    return everyMatch(this.index, STATUS);
   }
 
   rowOf(name: string): string {
@@ -71,29 +80,62 @@ class Project {
 /** What the commands have found out. It knows nothing of how a folder stores that. */
 interface Model {
   code: Edition;
-  /** The code of the latest search, and whether any search on it since has failed. */
-  row: { code: Edition; isViolated: boolean };
-  /** The case of the bug, and the code on which it was last tried. */
-  failure?: { path: string; triedOn: Edition };
+  /** The code of the latest search, and whether any search on it since has failed, or ended in an error. */
+  row: { code: Edition; isViolated: boolean; hasError: boolean };
+  /** The case of each bug, by the search that finds it. */
+  failures: Map<string, Failure>;
   isVariantCaught: boolean;
 }
 
+interface Failure {
+  path: string;
+  foundOn: Edition;
+  isRechecked: boolean;
+  triedOn: Edition;
+  failedOn: Set<Edition>;
+}
+
 const isBuggy = (code: Edition): boolean => code.startsWith('buggy');
-const isCorrect = (code: Edition): boolean => code.startsWith('correct');
+
+function verdictOf(command: string, code: Edition): 'violated' | 'holds' | 'unknown' {
+  if ((command === LONG && isBuggy(code)) || (command === BUSY && code === 'buggy twice')) return 'violated';
+  return code === 'unchecked' || (command === BUSY && code === 'throwing') ? 'unknown' : 'holds';
+}
+
+const isFixed = ({ code }: Model, command: string, { triedOn }: Failure): boolean =>
+  triedOn === code && verdictOf(command, code) === 'holds';
+
+function tryCase({ code }: Model, command: string, failure: Failure): void {
+  failure.triedOn = code;
+  if (verdictOf(command, code) === 'violated') failure.failedOn.add(code);
+}
 
 async function search(model: Model, project: Project, command: string): Promise<void> {
-  const { code, row } = model;
-  const finds = command === LONG && isBuggy(code);
+  const { code, row, failures } = model;
+  const finds = verdictOf(command, code) === 'violated';
+  const throws = command === BUSY && code === 'throwing';
   const { out, code: exitCode } = await project.capcheck(command);
-  expect(exitCode === 1).toBe(finds);
-  model.row = { code, isViolated: finds || (row.code === code && row.isViolated) };
-  const path = finds ? /^reproduce: npx capcheck replay (\S+)/m.exec(out)![1] : model.failure?.path;
-  if (path !== undefined) model.failure = { path, triedOn: code };
+  if (finds) {
+    // A failure that was closed gives way to a new one of its kind.
+    for (const [key, old] of failures)
+      if (key === command || verdictOf(key, old.triedOn) === 'holds') failures.delete(key);
+    const path = /^reproduce: npx capcheck replay (\S+)/m.exec(out)![1]!;
+    failures.set(command, { path, foundOn: code, isRechecked: false, triedOn: code, failedOn: new Set() });
+  }
+  for (const failure of failures.values()) failure.isRechecked ||= failure.foundOn !== code || failure.triedOn !== code;
+  const reproduces = [...failures].some(([key, { isRechecked }]) => isRechecked && verdictOf(key, code) === 'violated');
+  expect(exitCode === 1).toBe(finds || reproduces);
+  expect(exitCode === 255).toBe(throws);
+  for (const [key, failure] of failures) tryCase(model, key, failure);
+  const isSame = row.code === code;
+  model.row = { code, isViolated: finds || (isSame && row.isViolated), hasError: throws || (isSame && row.hasError) };
 }
 
 const COMMANDS = {
   long: (model, project) => search(model, project, LONG),
   short: (model, project) => search(model, project, SHORT),
+  busy: (model, project) => search(model, project, BUSY),
+  other: async (_, project) => expect((await project.capcheck(OTHER)).out).toContain('overview:'),
   async longVariant(model, project) {
     await project.capcheck(`${LONG} --variant forgets`);
     model.isVariantCaught = model.code !== 'unchecked';
@@ -103,14 +145,20 @@ const COMMANDS = {
     model.isVariantCaught &&= model.code !== 'unchecked';
   },
   async replay(model, project) {
-    if (model.failure === undefined) return search(model, project, SHORT);
-    await project.capcheck(`replay ${model.failure.path} --module ids.ts`);
-    model.failure.triedOn = model.code;
+    const [command, failure] = [...model.failures][0] ?? [];
+    if (failure === undefined) return search(model, project, SHORT);
+    const { code } = await project.capcheck(`replay ${failure.path} --module ids.ts`);
+    expect(code === 1).toBe(verdictOf(command!, model.code) === 'violated');
+    if (code !== 255) tryCase(model, command!, failure);
+    else await search(model, project, SHORT);
   },
   async report(model, project) {
+    // It cannot draw a case that now ends in an error.
+    if (model.code === 'throwing' && model.failures.has(BUSY)) return search(model, project, SHORT);
     expectCode((await project.capcheck('report reports --module ids.ts')).code, 0);
     // It runs the case once, which can show a bug but not a fix.
-    if (model.failure !== undefined && isBuggy(model.code)) model.failure.triedOn = model.code;
+    for (const [key, failure] of model.failures)
+      if (verdictOf(key, model.code) === 'violated') tryCase(model, key, failure);
   },
   async reportWithoutModule(_, project) {
     expectCode((await project.capcheck('report reports')).code, 0);
@@ -119,12 +167,26 @@ const COMMANDS = {
 } satisfies Record<string, (model: Model, project: Project) => Promise<void>>;
 type Step = Edition | keyof typeof COMMANDS;
 
-function expectRules({ code, row, failure, isVariantCaught }: Model, project: Project): void {
-  const isFixed = failure?.triedOn === code && isCorrect(code);
-  const isOpen = failure !== undefined && !isFixed;
-  expect(project.statuses.map((status) => status === 'fixed')).toEqual(failure === undefined ? [] : [isFixed]);
-  expect(project.rowOf('ids').includes('holds')).toBe(!isOpen && !row.isViolated && row.code !== 'unchecked');
-  if (failure?.triedOn === code && isBuggy(code)) expect(project.rowOf('ids')).toContain('violated');
+function expectRules(model: Model, project: Project): void {
+  const { code, row, isVariantCaught } = model;
+  const failures = [...model.failures];
+  const fixed = failures.filter(([key, failure]) => isFixed(model, key, failure));
+  const isOpen = fixed.length < failures.length;
+  const hasFailed = row.isViolated || failures.some(([, { failedOn }]) => failedOn.has(row.code));
+  expect(project.statuses).toHaveLength(failures.length);
+  expect(project.statuses.filter((status) => status === 'fixed')).toHaveLength(fixed.length);
+  const holds = !isOpen && !hasFailed && !row.hasError && row.code !== 'unchecked';
+  expect(project.rowOf('ids').includes('holds')).toBe(holds);
+  if (failures.some(([key, { triedOn }]) => triedOn === code && verdictOf(key, code) === 'violated'))
+    expect(project.rowOf('ids')).toContain('violated');
+  expect(project.index.includes('out of ids')).toBe(row.hasError);
+  // The system's page agrees, whichever systems the command has loaded.
+  const { systemPage } = project;
+  expect(everyMatch(systemPage, STATUS)).toEqual(project.statuses);
+  expect(systemPage.includes('from other code')).toBe(row.code !== code);
+  expect(
+    /unique ids.*?class="verdict (\w+)"/s.exec(between(systemPage, 'id="guarantees"', '</table>'))![1] === 'holds',
+  ).toBe(holds);
   if (isOpen) expect(project.headline).not.toMatch(/^No guarantee was violated|^Incomplete/);
   expect(project.rowOf('ids').includes('from other code')).toBe(row.code !== code);
   if (isVariantCaught) expect(project.index).not.toContain('not caught');
@@ -132,7 +194,12 @@ function expectRules({ code, row, failure, isVariantCaught }: Model, project: Pr
 
 async function follow(steps: readonly Step[]): Promise<void> {
   const project = new Project();
-  const model: Model = { code: 'buggy', row: { code: 'buggy', isViolated: false }, isVariantCaught: false };
+  const model: Model = {
+    code: 'buggy',
+    row: { code: 'buggy', isViolated: false, hasError: false },
+    failures: new Map(),
+    isVariantCaught: false,
+  };
   project.edit(model.code);
   await project.capcheck(SHORT);
   for (const step of steps) {
@@ -158,6 +225,9 @@ test('the overview agrees with its model after each command', async () => {
   const examples: [Step[]][] = [
     [['long', 'short', 'reportWithoutModule', 'correct', 'short', 'buggy too', 'reportWithoutModule', 'short']],
     [['long', 'unchecked', 'short', 'replay', 'correct', 'report', 'replay', 'buggy', 'report', 'interrupted']],
+    [['long', 'buggy twice', 'busy', 'buggy', 'busy', 'short']],
+    [['correct', 'short', 'throwing', 'busy', 'short', 'other', 'correct', 'other']],
+    [['long', 'buggy too', 'short', 'correct', 'replay', 'other', 'buggy', 'other']],
     [['longVariant', 'shortVariant', 'correct', 'shortVariant']],
   ];
   const steps = fc.array(step, { minLength: 1, maxLength: 14, size: 'max' });
@@ -213,6 +283,37 @@ test('an open failure is the headline and the first row', async () => {
   await project.capcheck(SHORT);
   expect(project.headline).toMatch(/^1 saved case of ids still fails\.(?! No guarantee)/);
   expect(everyMatch(project.index, /<th scope="row"><a href="system-(\w+)/g)).toEqual(['ids', 'synod']);
+});
+
+test('a failure stays open if its seed fails for another reason', async () => {
+  const project = projectWith('buggy');
+  const search = 'run ids.ts --ops 200 --workers 1 --out reports --faults power-flicker --seed 1';
+  await project.capcheck(search);
+  const [first] = everyMatch(project.index, /href="(case-ids-[^"]+)"/g);
+  project.edit('correct twice');
+  await project.capcheck(search);
+  expect(project.statuses).toHaveLength(2);
+  const [moved] = everyMatch(project.index, /href="(case-ids-[^"]+)"/g).filter((page) => page !== first);
+  const [caseFile] = everyMatch(textOf(readFileSync(project.path(`reports/${moved}`), 'utf8')), /replay (\S+\.json)/g);
+  project.edit('buggy');
+  expectCode((await project.capcheck(`replay ${caseFile} --module ids.ts`)).code, 1);
+});
+
+test('a search that reproduces an earlier failure reports it in every output', async () => {
+  const project = projectWith('buggy');
+  await project.capcheck(LONG);
+  project.edit('buggy too');
+  const { code, out } = await project.capcheck(
+    `${SHORT} --reporter console --reporter junit=junit.xml --reporter json=a.json`,
+  );
+  expect(code).toBe(1);
+  expect(out).toMatch(/^ids: violated[^]*^earlier failure \S+: still failing.*\nreproduce: npx capcheck replay /m);
+  expect(readFileSync(project.path('junit.xml'), 'utf8')).toContain('<failure message="still failing"');
+  expect(JSON.parse(readFileSync(project.path('a.json'), 'utf8'))).toMatchObject({
+    verdict: 'violated',
+    tests: [{ verdict: 'violated' }],
+    stillFailing: [{ guarantee: 'unique-ids' }],
+  });
 });
 
 test('a failure is followed in a folder that was moved', async () => {

@@ -4,7 +4,13 @@ import { join, relative, resolve, sep } from 'node:path';
 import type { VerdictKind } from '../../checkers/core/verdict.ts';
 import type { System } from '../../definition/systems/system.ts';
 import { casePageName } from '../../report/html/page-names.ts';
-import type { CaseEntry, FailureStatus, OverviewRow, SystemFacts } from '../../report/html/report-view.ts';
+import {
+  type CaseEntry,
+  failingVersionsOf,
+  type FailureStatus,
+  type OverviewRow,
+  type SystemFacts,
+} from '../../report/html/report-view.ts';
 import { caseName } from '../../report/reporters/text/reproduce.ts';
 import { codeVersion } from '../../search/cases/code-version.ts';
 import { CASE_FILE } from '../../search/cases/saved-run.ts';
@@ -15,7 +21,9 @@ import { findAnomaly } from '../../search/shrink/signature.ts';
 import { currentVersion, type Searches } from './rows.ts';
 
 export function withTrial<T extends CaseEntry>(entry: T, system: SystemFacts, verdict: VerdictKind): T {
-  return { ...entry, trial: { verdict, codeVersion: codeVersion(system), source: system.source } };
+  const version = codeVersion(system);
+  const failedOn = [...new Set([...failingVersionsOf(entry), ...(verdict === 'violated' ? [version] : [])])];
+  return { ...entry, failedOn, trial: { verdict, codeVersion: version, source: system.source } };
 }
 
 /** Whether the latest run of a case was on this code, and failed. */
@@ -40,9 +48,14 @@ export function failureStatus(
 }
 
 /** Whether a run has the failure of an entry: the same kind of anomaly of the same guarantee. */
-export function shows(run: RunResult, { result, signature }: CaseEntry): boolean {
+function shows(run: RunResult, { result, signature }: CaseEntry): boolean {
   if (signature === undefined || subjectKey(run) !== subjectKey(result)) return false;
   return findAnomaly(run.claimResult, signature) !== undefined;
+}
+
+/** Whether a run has the failure of an entry, and comes from the same seed and faults. */
+export function repeats(run: RunResult, entry: CaseEntry): boolean {
+  return shows(run, entry) && caseName(run) === caseName(entry.result);
 }
 
 /** Where a case is, given that its folder may have been moved, or the command may run in another one. */

@@ -2,9 +2,11 @@
 import { checkChoice } from '../../checkers/core/claims/choice.ts';
 import { judgeScore } from '../../checkers/core/claims/judge.ts';
 import { partialScore, type Score, scoreRuns } from '../../checkers/core/claims/scorecard.ts';
+import type { PlanRequest } from '../../definition/plan.ts';
 import type { CodeSource, System } from '../../definition/systems/system.ts';
 import type { OverviewRow, SystemFacts } from '../../report/html/report-view.ts';
 import { isNarrowedSearch } from '../../search/campaign/choose-settings.ts';
+import { type ReportedError, whyIncomplete } from '../../search/campaign/summary.ts';
 import { codeVersion } from '../../search/cases/code-version.ts';
 import type { RunResult } from '../../search/plans/run-result.ts';
 import { faultsName, subjectKey } from '../../search/plans/setting.ts';
@@ -23,6 +25,7 @@ export function overviewRowOf(
   subject: Subject,
   score: Score,
   incomplete: string | undefined,
+  errors: readonly ReportedError[] = [],
 ): OverviewRow {
   const { variant, outsideFaultModel } = subject;
   const verdicts = {
@@ -39,12 +42,13 @@ export function overviewRowOf(
     facts,
     codeVersion: codeVersion(system),
     incomplete,
+    ...(errors.length > 0 && { errors }),
     ...verdicts,
   };
 }
 
-/** The fields that the index shows. The rest is a user's code and data, which may not survive as JSON. */
-function outlineOf({ name, original, source, variants, claim }: System): object {
+/** The fields that the index and a short page of the system show. The rest is a user's code and data, which may not survive as JSON. */
+function outlineOf({ name, title, original, source, variants, claim }: System): object {
   const pick = <T extends object>(list: readonly T[], ...keys: readonly (keyof T)[]): readonly object[] =>
     list.map((one) => Object.fromEntries(keys.map((key) => [key, one[key]])));
   const lists = {
@@ -52,8 +56,8 @@ function outlineOf({ name, original, source, variants, claim }: System): object 
     tradeoffs: pick(claim.tradeoffs, 'name', 'isAnomaly'),
     outsideFaultModel: pick(claim.outsideFaultModel, 'name', 'description', 'breaks'),
   };
-  const outline = { name, original, source, variants: pick(variants, 'name', 'bug', 'guarantee') };
-  return { ...outline, claim: { cap: claim.cap, capOnlyFor: claim.capOnlyFor, ...lists } };
+  const outline = { name, title, original, source, variants: pick(variants, 'name', 'bug', 'guarantee') };
+  return { ...outline, claim: { cap: claim.cap, capOnlyFor: claim.capOnlyFor, statement: claim.statement, ...lists } };
 }
 
 /** Judges the runs of one row, as the console would. Of a system that is not loaded, only the name is known. */
@@ -87,16 +91,29 @@ export function addSearches(earlier: Searches, later: Searches, systems: readonl
   for (const row of later.rows) {
     const key = subjectKey(row);
     const before = rows.get(key);
-    // A search that was interrupted or ended in errors proves nothing, unless it found a violation.
-    const isInconclusive = row.incomplete !== undefined && row.verdict !== 'violated';
-    if (isInconclusive && before !== undefined && before.incomplete === undefined) continue;
+    // A search that was interrupted proves nothing, unless it met a violation or an error.
+    const isInconclusive = row.incomplete !== undefined && row.verdict !== 'violated' && row.errors === undefined;
+    if (isInconclusive && before !== undefined && (before.incomplete === undefined || before.errors !== undefined))
+      continue;
     const own = laterResults.get(key) ?? [];
+    const isSameCode = before?.codeVersion === row.codeVersion;
     const repeated = new Set(own.map(runKey));
-    const onSameCode = before?.codeVersion === row.codeVersion ? (results.get(key) ?? []) : [];
-    const all = [...onSameCode.filter((run) => !repeated.has(runKey(run))), ...own];
-    const incomplete = before?.incomplete && row.incomplete;
+    const requested = new Set([...own, ...(row.errors ?? []).map(({ request }) => request)].map(requestKey));
+    const all = [...(isSameCode ? (results.get(key) ?? []) : []).filter((run) => !repeated.has(runKey(run))), ...own];
+    const earlierErrors = (isSameCode ? (before.errors ?? []) : []).filter(
+      ({ request }) => !requested.has(requestKey(request)),
+    );
     results.set(key, all);
-    rows.set(key, all.length === own.length ? row : judgeRow(systems, all, { ...row, incomplete }));
+    if (all.length === own.length && earlierErrors.length === 0) {
+      rows.set(key, row);
+      continue;
+    }
+    const errors = [...earlierErrors, ...(row.errors ?? [])];
+    const runs = all.length + errors.length;
+    const ofErrors = whyIncomplete({ ended: 'complete', planned: runs, finished: runs, broken: errors.length });
+    const incomplete = ofErrors ?? (before?.incomplete && row.incomplete);
+    const judged = all.length === 0 ? { ...row, incomplete } : judgeRow(systems, all, { ...row, incomplete });
+    rows.set(key, { ...judged, ...(errors.length > 0 && { errors }) });
   }
   return { rows: [...rows.values()], results: [...results.values()].flat() };
 }
@@ -105,6 +122,10 @@ export function addSearches(earlier: Searches, later: Searches, systems: readonl
 function runKey(run: RunResult): string {
   const { preset, scenario, seed, operations, claimResult } = run;
   return JSON.stringify([preset, scenario, seed, operations, claimResult.guarantees.map(({ name }) => name)]);
+}
+
+function requestKey({ preset, scenario, seed }: Pick<PlanRequest, 'preset' | 'scenario' | 'seed'>): string {
+  return JSON.stringify([preset, scenario, seed]);
 }
 
 /** Undefined if the module is gone. Code that is not loaded with the same flags is only hashed, never run. */

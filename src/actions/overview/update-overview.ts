@@ -1,13 +1,15 @@
 // The overview of a folder outlives the command that wrote it. A command adds what it has found out.
-import { dirname, join } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import type { VerdictKind } from '../../checkers/core/verdict.ts';
 import { canRerun, costOf, systemNamed } from '../../definition/systems/look-up.ts';
 import type { System } from '../../definition/systems/system.ts';
+import { caseCommand } from '../../report/command-line.ts';
 import { type CaseEntry, type FailureCase, isBug, isViolated } from '../../report/html/report-view.ts';
 import { linkCases } from '../../report/html/write-report.ts';
 import type { Terminal } from '../../report/terminal.ts';
 import { hasReport } from '../../search/campaign/stored-results.ts';
+import type { StillFailing } from '../../search/campaign/summary.ts';
 import { readCase } from '../../search/cases/case-file.ts';
 import { codeVersion } from '../../search/cases/code-version.ts';
 import { recheck } from '../../search/cases/recheck.ts';
@@ -15,8 +17,9 @@ import type { RunResult } from '../../search/plans/run-result.ts';
 import { subjectKey } from '../../search/plans/setting.ts';
 import { hasPassed } from '../../support/deadline.ts';
 import { isAboutInput } from '../input-errors.ts';
-import { casesBeside, failsOn, isCaseOf, linkTo, locateCase, shows, failureStatus, withTrial } from './failures.ts';
+import { casesBeside, failsOn, isCaseOf, linkTo, locateCase, repeats, failureStatus, withTrial } from './failures.ts';
 import { addSearches, type Searches } from './rows.ts';
+import { type EarlierCases, setAside } from './set-aside.ts';
 import { NO_OVERVIEW, saveOverview, unlessInvalid, withOverview, writeOverview } from './stored-overview.ts';
 
 /** What a command has run. */
@@ -28,30 +31,46 @@ interface Update extends Searches {
   /** Failing runs that got a case, but no page, since the time was up. */
   readonly unshown: readonly RunResult[];
   readonly incomplete: string | undefined;
+  /** The cases that this command has overwritten. */
+  readonly overwritten: EarlierCases;
+  /** The guarantees that the user has asked for. Default: all. */
+  readonly guarantees: readonly string[] | undefined;
   /** The `Date.now()` value after which earlier failures are no longer tried again. */
   readonly deadline: number | undefined;
 }
 
-/** Adds runs and their failures, and finds out what became of the earlier failures. Returns the index's path. */
-export function updateOverview(directory: string, update: Update, terminal: Terminal): Promise<string> {
+/** The path of the index, and the earlier failures that the update has reproduced. */
+interface Updated {
+  readonly index: string;
+  readonly stillFailing: readonly StillFailing[];
+}
+
+/** Adds runs and their failures, and finds out what became of the earlier failures. */
+export function updateOverview(directory: string, update: Update, terminal: Terminal): Promise<Updated> {
   const { systems, failures, examples, unshown, incomplete } = update;
   return withOverview(directory, systems, terminal, async (earlier = NO_OVERVIEW) => {
     const { rows, results } = addSearches(earlier, update, systems);
     const searched = new Set(rows.filter((row) => !earlier.rows.includes(row)).map(subjectKey));
-    const links = linkCases(systems, [...failures, ...examples]);
-    const open = earlier.cases.filter((entry) => entry.trial?.verdict !== 'holds');
-    const found = [...links, ...casesBeside(directory, { rows, results: unshown })].map((entry) => {
+    const links = [
+      ...linkCases(systems, [...failures, ...examples]),
+      ...casesBeside(directory, { rows, results: unshown }),
+    ];
+    const remaining = new Map(earlier.cases.map((entry) => [entry, outlast(directory, entry, links, update)]));
+    const replaced = earlier.cases.filter((entry) => isOpen(entry) && remaining.get(entry) === undefined);
+    const found = links.map((entry) => {
       const { result, caseFile } = entry;
       const marked = { ...entry, isLatest: !examples.some((one) => one.caseFile === caseFile) };
-      const isKnown = open.some((one) => shows(result, one));
+      const isKnown = replaced.some((one) => repeats(result, one));
       return isKnown ? withTrial(marked, systemNamed(systems, result.system), 'violated') : marked;
     });
+
     const kept: CaseEntry[] = [];
-    for (const stored of earlier.cases.filter((entry) => !found.some((one) => replaces(one, entry)))) {
+    const stillFailing: StillFailing[] = [];
+    for (const stored of [...remaining.values()].filter((entry) => entry !== undefined)) {
       const entry = searched.size === 0 ? stored : { ...stored, isLatest: false };
       if (!searched.has(subjectKey(entry.result))) kept.push(entry);
       else if (entry.signature !== undefined) {
-        const tried = await tryAgain(directory, entry, update, terminal);
+        const tried = await tryAgain(directory, entry, update, terminal, stillFailing);
         // The case of an injected bug is only an example, and is dropped when it stops being one.
         if (isBug(entry.result) || failureStatus(tried, rows, systems) === 'still failing') kept.push(tried);
       }
@@ -59,40 +78,83 @@ export function updateOverview(directory: string, update: Update, terminal: Term
     const overview = { rows, results, cases: [...kept, ...found] };
     saveOverview(directory, overview);
     const ran = systems.filter(({ name }) => update.rows.some(({ system }) => system === name));
-    return writeOverview(directory, overview, ran, rows.length === 0 ? { incomplete } : {});
+    const index = await writeOverview(directory, overview, ran, rows.length === 0 ? { incomplete } : {});
+    return { index, stillFailing };
   });
 }
 
-/** Whether a newer case has overwritten the files of an older one, or stands for the same failure. */
-function replaces(newer: CaseEntry, older: CaseEntry): boolean {
-  if (subjectKey(newer.result) !== subjectKey(older.result)) return false;
-  return newer.page === older.page || isDeepStrictEqual(newer.signature, older.signature);
+function isOpen({ signature, trial }: CaseEntry): boolean {
+  return signature !== undefined && trial?.verdict !== 'holds';
 }
 
-/** A search may miss a bug that it found before, or one that has returned. Only the saved case can show that it is gone. */
-async function tryAgain(directory: string, entry: CaseEntry, update: Update, terminal: Terminal): Promise<CaseEntry> {
-  const system = systemNamed(update.systems, entry.result.system);
+/**
+ * What remains of an earlier case beside the new ones; undefined if one of them takes its place. Two failures of the same
+ * kind may have different causes, so an open failure gives way only to its own case.
+ */
+function outlast(
+  directory: string,
+  older: CaseEntry,
+  found: readonly CaseEntry[],
+  update: Update,
+): CaseEntry | undefined {
+  const ofSubject = found.filter(({ result }) => subjectKey(result) === subjectKey(older.result));
+  const overwriting = ofSubject.find(
+    ({ page, caseFile }) => page === older.page || isCaseOf(directory, older, caseFile),
+  );
+  if (isBug(older.result) && isOpen(older))
+    return overwriting === undefined ? older : setAside(directory, older, overwriting, update.overwritten);
+  const hasSuccessor = ofSubject.some(({ signature }) => isDeepStrictEqual(signature, older.signature));
+  return overwriting !== undefined || hasSuccessor ? undefined : older;
+}
+
+/**
+ * A search may miss a bug that it found before, or one that has returned. Only the saved case can show that it is gone.
+ *
+ * @param stillFailing gets the case if it is run, and fails
+ */
+async function tryAgain(
+  directory: string,
+  entry: CaseEntry,
+  update: Update,
+  terminal: Terminal,
+  stillFailing: StillFailing[],
+): Promise<CaseEntry> {
+  const { result, trial } = entry;
+  const { guarantee } = entry.signature!;
+  const system = systemNamed(update.systems, result.system);
   const version = codeVersion(system);
-  if (failsOn(entry, version) || update.results.some((result) => shows(result, entry)))
-    return withTrial(entry, system, 'violated');
+  // Until the code changes, a narrower search is an experiment, and its verdict is its own.
+  const isUntouched = entry.codeVersion === version && entry.isRechecked !== true;
+  if (isUntouched && failsOn(entry, version)) return withTrial(entry, system, 'violated');
+  // A case that fails is run each time, so that repeating a command gives the same exit code.
+  const isSettled = trial?.codeVersion === version && trial.verdict !== 'violated';
   const isAffordable = costOf(system) !== 'slow' && !hasPassed(update.deadline) && !terminal.signal.aborted;
-  if (entry.trial?.codeVersion === version || !canRerun(system) || !isAffordable) return entry;
-  const recorded = unlessInvalid(() => readCase([system], locateCase(directory, entry)), terminal);
+  if (isSettled || !canRerun(system) || !isAffordable || update.guarantees?.includes(guarantee) === false) return entry;
+  const caseFile = locateCase(directory, entry);
+  const recorded = unlessInvalid(() => readCase([system], caseFile), terminal);
   // Other flags make another test, which may be unable to show the failure.
   if (recorded === undefined || !isDeepStrictEqual(recorded.plan.options ?? {}, system.source?.options ?? {}))
     return entry;
-  const tried = withTrial(entry, system, (await recheck(system, recorded, entry.signature!.guarantee)).verdict);
-  terminal.err(`earlier failure ${entry.caseFile}: ${failureStatus(tried, [], [system])}\n`);
+  const { verdict } = await recheck(system, recorded, guarantee);
+  const tried = withTrial({ ...entry, isRechecked: true }, system, verdict);
+  if (verdict !== 'violated')
+    terminal.err(`earlier failure ${entry.caseFile}: ${failureStatus(tried, [], [system])}\n`);
+  else if (system.expectedVerdict !== 'violated') {
+    const { variant, outsideFaultModel } = result;
+    const reproduce = caseCommand(system, 'replay', caseFile);
+    stillFailing.push({ system: system.name, variant, outsideFaultModel, guarantee, caseFile, reproduce });
+  }
   return tried;
 }
 
 /** Records that a case fails on the loaded code. It becomes a new failure unless the overview has it already. */
 export function addFailure(cases: readonly CaseEntry[], failing: CaseEntry, system: System): readonly CaseEntry[] {
-  const isSame = (entry: CaseEntry): boolean => entry.caseFile === failing.caseFile || shows(failing.result, entry);
-  if (!cases.some(isSame)) return isBug(failing.result) ? [...cases, failing] : cases;
-  return cases.map((entry) =>
-    isSame(entry) && !failsOn(entry, codeVersion(system)) ? withTrial(entry, system, 'violated') : entry,
-  );
+  const known =
+    cases.find(({ caseFile }) => resolve(caseFile) === resolve(failing.caseFile)) ??
+    cases.findLast((entry) => repeats(failing.result, entry));
+  if (known === undefined) return isBug(failing.result) ? [...cases, failing] : cases;
+  if (failsOn(known, codeVersion(system))) return cases;
+  return cases.map((entry) => (entry === known ? withTrial(entry, system, 'violated') : entry));
 }
 
 /** The outcome of `replay`. */

@@ -21,12 +21,15 @@ import {
   type CampaignSummary,
   type CanaryReport,
   type KeptGroup,
+  type ReportedError,
   type SettingScore,
   type StopReason,
+  type SystemScore,
   whyIncomplete,
 } from '../../search/campaign/summary.ts';
 import { isSilentCluster } from '../../history/printed-events.ts';
 import type { BrokenRun, SeedResult } from '../../search/executors/run-batch.ts';
+import { subjectKey } from '../../search/plans/setting.ts';
 import { depthOf } from '../../search/plans/depth.ts';
 import { codeVersion } from '../../search/cases/code-version.ts';
 import { CASE_FILE } from '../../search/cases/saved-run.ts';
@@ -38,6 +41,7 @@ import { refuseForeignFile } from '../../support/own-files.ts';
 import { prepareDirectory } from '../../support/prepare-directory.ts';
 import { keepingViolation, reportUnwritten } from '../keep-violation.ts';
 import { overviewRowOf } from '../overview/rows.ts';
+import { readEarlierCases } from '../overview/set-aside.ts';
 import { groupByNeeds } from './group-by-needs.ts';
 import { keepFailures, type KeepOptions, keepOthers } from './keep-failures.ts';
 import type { StopConditions } from './run-with-progress.ts';
@@ -96,6 +100,10 @@ export async function summarize(finished: Finished, terminal: Terminal): Promise
   }
   const groups = tally.groups.list();
   if (directory !== null && groups.length > 0) prepareDirectory(directory);
+  const overwritten = readEarlierCases(
+    directory,
+    groups.map(({ fastest }) => fastest),
+  );
   const kept = await keepFailures(finished, groups, terminal);
   const canary = tally.canary && (await keepCanary(finished, tally.canary, tally.canaryGroups.list(), terminal));
   const otherCases = await keepOthers(finished, originals, kept.groups);
@@ -157,26 +165,40 @@ export async function summarize(finished: Finished, terminal: Terminal): Promise
     lastRun === undefined || directory === null
       ? null
       : await keepingViolation(overall, terminal, () => writeRunPage(systems, lastRun));
-  const report = isReported
+  const errorsOf = (subject: SystemScore): readonly ReportedError[] =>
+    broken.filter(({ request }) => subjectKey(request) === subjectKey(subject));
+  const updated = isReported
     ? await keepingViolation(overall, terminal, async () => {
         refuseForeignReport(directory);
         const extra = injected.map(({ result }) => result);
         const rows = [
-          ...scores.map((one) => overviewRowOf(systemNamed(systems, one.system), one, one.score, incomplete)),
+          ...scores.map((one) =>
+            overviewRowOf(systemNamed(systems, one.system), one, one.score, incomplete, errorsOf(one)),
+          ),
           ...extra.map((one) => overviewRowOf(systemNamed(systems, one.system), one, scoreRuns([one]), undefined)),
         ];
         const unshown = kept.groups.flatMap(({ hasPage, fastest }) => (hasPage === false ? fastest : []));
         const runs = { results: [...results, ...extra], failures: kept.shown, examples: injected, unshown };
         // The report code is loaded lazily, since most passing runs do not need it.
         const { updateOverview } = await import('../overview/update-overview.ts');
-        return updateOverview(directory, { ...runs, systems, rows, incomplete, deadline: finished.deadline }, terminal);
+        const { deadline, guarantee: guarantees } = finished;
+        return updateOverview(
+          directory,
+          { ...runs, systems, rows, incomplete, overwritten, deadline, guarantees },
+          terminal,
+        );
       })
     : null;
+  const stillFailing = updated?.stillFailing ?? [];
+  const withEarlierFailures = (one: SystemScore): SystemScore =>
+    stillFailing.some((failure) => subjectKey(failure) === subjectKey(one))
+      ? { ...one, score: { ...one.score, verdict: 'violated' } }
+      : one;
   const parts = planned === 1 && lastRun && systemNamed(systems, lastRun.result.system).runner.partsOf?.(lastRun.run);
   return {
     ...(parts && { parts }),
     codeVersion: head.codeVersion,
-    verdict: overall,
+    verdict: stillFailing.length > 0 ? 'violated' : overall,
     ended,
     incomplete: incomplete ?? null,
     expected: another === undefined ? expected : null,
@@ -186,8 +208,9 @@ export async function summarize(finished: Finished, terminal: Terminal): Promise
     planned,
     finished: tally.finished,
     settings,
-    systems: scores,
+    systems: scores.map(withEarlierFailures),
     failures: kept.groups,
+    ...(stillFailing.length > 0 && { stillFailing }),
     faultNeeds: await groupByNeeds(
       { ...finished, seeds: head.shares?.some((share) => share > SHARED_SEEDS) ? undefined : head.seeds },
       settings,
@@ -196,7 +219,7 @@ export async function summarize(finished: Finished, terminal: Terminal): Promise
     ),
     broken,
     canary: canaryReport,
-    report,
+    report: updated?.index ?? null,
     lastRun: lastRunFiles,
   };
 }

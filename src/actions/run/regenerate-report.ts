@@ -25,7 +25,7 @@ import { prepareDirectory } from '../../support/prepare-directory.ts';
 import { diagnose } from '../cases/diagnose.ts';
 import { RUNS_FOLDER } from '../folders.ts';
 import { isAboutInput } from '../input-errors.ts';
-import { isCaseOf, linkTo, locateCase, shows } from '../overview/failures.ts';
+import { isCaseOf, linkTo, locateCase, repeats } from '../overview/failures.ts';
 import { addSearches } from '../overview/rows.ts';
 import {
   NO_OVERVIEW,
@@ -164,7 +164,7 @@ function readFolder(directory: string, systems: readonly System[] = []): Overvie
     .map((name) => join(directory, name))
     .map((path) => (existsSync(path) ? readOverview(path, systems) : undefined));
   if (runs === undefined || campaign === undefined) return runs ?? campaign;
-  const further = campaign.cases.filter(({ result }) => !runs.cases.some((entry) => shows(result, entry)));
+  const further = campaign.cases.filter(({ result }) => !runs.cases.some((entry) => repeats(result, entry)));
   return { ...addSearches(runs, campaign, systems), cases: [...runs.cases, ...further] };
 }
 

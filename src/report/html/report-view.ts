@@ -9,6 +9,7 @@ import type { Claim } from '../../definition/systems/claim.ts';
 import type { System } from '../../definition/systems/system.ts';
 import type { History } from '../../history/history.ts';
 import type { BoundaryRow } from '../../search/campaign/boundary.ts';
+import type { ReportedError } from '../../search/campaign/summary.ts';
 import type { Diagnosis } from '../../search/explain/diagnosis.ts';
 import type { Explanation } from '../../search/explain/explanation.ts';
 import type { RunResult } from '../../search/plans/run-result.ts';
@@ -38,6 +39,10 @@ export interface CaseEntry extends Pick<FailureCase, 'caseFile' | 'result'> {
   readonly signature: Signature | undefined;
   /** The latest evidence about the failure since it was found. */
   readonly trial?: { readonly verdict: VerdictKind; readonly codeVersion: string; readonly source?: System['source'] };
+  /** The versions of the code on which a trial has failed. */
+  readonly failedOn?: readonly string[];
+  /** Whether a search has run it again, which searches do once the code has changed. */
+  readonly isRechecked?: boolean;
   /** Whether the latest search found it. */
   readonly isLatest?: boolean;
 }
@@ -56,6 +61,8 @@ export interface OverviewRow extends Pick<RunResult, 'system' | 'variant' | 'out
   /** Whether the code has changed since. */
   readonly isOtherCode?: boolean;
   readonly incomplete?: string | undefined;
+  /** The runs on this code that ended in an error, and have not had a verdict since. */
+  readonly errors?: readonly ReportedError[];
   /** As the console printed them. They also depend on what a search was meant to test, which its runs don't show. */
   readonly verdict: VerdictKind;
   readonly caveats: readonly string[];
@@ -202,18 +209,32 @@ export function openFailures({ cases }: ReportView): readonly CaseLink[] {
   return cases.filter(({ result, status }) => isBug(result) && isViolated(result) && status !== 'fixed');
 }
 
-/** A verdict on a system, or on one of its guarantees, can be no better than its open failures allow. */
+/** The versions of the code on which a case is known to fail. */
+export function failingVersionsOf({ codeVersion, trial, failedOn = [] }: CaseEntry): readonly string[] {
+  const latest = trial?.verdict === 'violated' ? [trial.codeVersion] : [];
+  return [...(codeVersion === undefined ? [] : [codeVersion]), ...failedOn, ...latest];
+}
+
+/**
+ * A verdict on a system, or on one of its guarantees, can be no better than its open failures allow. Nor does a later fix
+ * change that the code of its runs has failed.
+ */
 export function withOpenFailures(
   view: ReportView,
   name: string,
   verdict: VerdictKind,
   guarantee?: string,
 ): VerdictKind {
-  const open = openFailures(view).filter(
-    ({ result, signature }) =>
-      result.system === name && (guarantee === undefined || signature?.guarantee === guarantee),
-  );
-  return overallVerdict([verdict, ...open.map(({ status = 'new' }) => VERDICT_OF_STATUS[status])]);
+  const version = correctRow(view, name)?.codeVersion;
+  const verdicts = view.cases
+    .filter(({ result }) => result.system === name && isBug(result) && isViolated(result))
+    .filter(({ signature }) => guarantee === undefined || signature?.guarantee === guarantee)
+    .flatMap((entry): readonly VerdictKind[] => {
+      const { status = 'new' } = entry;
+      if (status !== 'fixed') return [VERDICT_OF_STATUS[status]];
+      return version !== undefined && failingVersionsOf(entry).includes(version) ? ['violated'] : [];
+    });
+  return overallVerdict([verdict, ...verdicts]);
 }
 
 /** The score of a correct system within its fault model. All verdicts in a report come from it. */

@@ -1,13 +1,14 @@
-import { type Dirent, existsSync, readdirSync } from 'node:fs';
+import { type Dirent, readdirSync, readFileSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { RunResult } from '../../search/plans/run-result.ts';
+import { attempt } from '../../support/attempt.ts';
 import { isOwnFile, refuseForeignFile, writeOwnFile } from '../../support/own-files.ts';
 import { writeAtomically } from '../../support/write-atomically.ts';
 import { caseViewOf, witnessText } from './case/case-view.ts';
 import { failureHeadline } from './case/headline.ts';
 import { indexPage } from './overview/index-page.tsx';
-import { systemPage } from './overview/system-page.tsx';
+import { systemPage, systemPageStamp } from './overview/system-page.tsx';
 import { casePage, historyPage } from './page-html.ts';
 import { casePageName, historyPageName, systemPageName } from './page-names.ts';
 import {
@@ -40,7 +41,7 @@ export async function writeReport(
 
 /**
  * Like `writeReport`, for a folder that has the pages of earlier commands. The page of a system that is not among
- * `systems` stays as it is. Returns the path of the index.
+ * `systems` stays as it is, as long as its verdicts do. Returns the path of the index.
  */
 export async function writePages(
   directory: string,
@@ -50,11 +51,13 @@ export async function writePages(
   measured: Measured,
 ): Promise<string> {
   await mkdir(directory, { recursive: true });
-  const names = new Set([...results, ...cases.map(({ result }) => result)].map(({ system }) => system));
+  const names = new Set(
+    [...results, ...cases.map(({ result }) => result), ...(measured.rows ?? [])].map(({ system }) => system),
+  );
   const linked = new Set([INDEX, ...cases.map(({ page }) => page), ...[...names].map(systemPageName)]);
   const otherPages = pagesBelow(directory, MAX_DEPTH).filter((path) => !linked.has(path));
   const pages = renderPages(systems, results, cases, { ...measured, otherPages }, (file) =>
-    existsSync(join(directory, file)),
+    attempt(() => readFileSync(join(directory, file), 'utf8')),
   );
   for (const { file } of pages) refuseForeignFile(join(directory, file), 'page');
   for (const { file, html } of pages) writeAtomically(join(directory, file), html);
@@ -137,35 +140,42 @@ export interface Page {
  * All pages of a report, the index last. Deterministic: equal input gives equal bytes, in whatever order the runs
  * ended.
  *
- * @param exists whether an earlier command wrote a file. If so, an unknown system gets no new page.
+ * @param read the page that an earlier command has written, if any
  */
 export function renderPages(
   systems: readonly SystemFacts[],
   results: readonly RunResult[],
   links: readonly CaseLink[],
   measured: Measured,
-  exists: (file: string) => boolean,
+  read: (file: string) => string | undefined,
 ): readonly Page[] {
   const known = [...(measured.rows ?? []).map(({ system }) => system), ...systems.map(({ name }) => name)];
   const sorted = sortResults(results, (result) => result, known);
   const cases = sortResults(links, ({ result }) => result, known);
   const everyResult = [...sorted, ...cases.map(({ result }) => result)];
+  const withErrors = (measured.rows ?? []).filter(({ errors }) => errors !== undefined);
   const view: ReportView = {
     results: sorted,
     groups: groupRuns(sorted),
     cases,
     measured,
-    names: [...new Set(everyResult.map(({ system }) => system))],
+    names: [...new Set([...everyResult, ...withErrors].map(({ system }) => system))],
     factsOf: (name) => systems.find((system) => system.name === name),
   };
-  const renewed = view.names.filter((name) => view.factsOf(name) !== undefined || !exists(systemPageName(name)));
+  const isLoaded = (name: string): boolean => view.factsOf(name) !== undefined;
+  const isCurrent = (name: string): boolean =>
+    read(systemPageName(name))?.includes(`"${systemPageStamp(view, name)}"`) === true;
+  const renewed = view.names.filter((name) => isLoaded(name) || !isCurrent(name));
   const factsOf = (name: string): SystemFacts | undefined =>
     view.factsOf(name) ?? (correctRow(view, name) ?? view.measured.rows?.find(({ system }) => system === name))?.facts;
   return [
     ...view.cases.flatMap(({ failure, page }) =>
       failure ? { file: page, html: casePage(failure, view.factsOf(failure.result.system)) } : [],
     ),
-    ...renewed.map((name) => ({ file: systemPageName(name), html: systemPage(view, name) })),
+    ...renewed.map((name) => ({
+      file: systemPageName(name),
+      html: systemPage({ ...view, factsOf }, name, isLoaded(name)),
+    })),
     { file: INDEX, html: indexPage({ ...view, factsOf }) },
   ];
 }

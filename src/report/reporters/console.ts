@@ -18,7 +18,7 @@ import { subjectKey } from '../../search/plans/setting.ts';
 import type { PlanSize } from '../../search/shrink/shrunk-from.ts';
 import { isExampleOf } from '../../search/shrink/signature.ts';
 import { casePageName } from '../html/page-names.ts';
-import { describeGroup } from './text/failure-text.ts';
+import { describeGroup, describeStillFailing } from './text/failure-text.ts';
 import { nameSetting } from './text/reproduce.ts';
 import { formatScore, notesOf, statisticsOf } from './text/scorecard.ts';
 import { count, paintVerdict, withCap } from './text/words.ts';
@@ -59,6 +59,7 @@ export function reportOnConsole(
       ? [...scorecards, ...explainVacuous(systems), ...suggestAgreement(systems), ...suggestLines(systems)]
       : [...overview, '', ...details]),
     ...(isVerbose ? summary.faultNeeds.flatMap(describeNeeds) : []),
+    ...(summary.stillFailing ?? []).map(describeStillFailing),
     ...summary.unexpected,
     ...(canary === null ? [] : [describeCanary(canary)]),
     ...(report === null ? [] : [`overview: ${report}`]),

@@ -1,6 +1,6 @@
 import { describeSkipped } from '../../checkers/core/claims/claim-result.ts';
 import type { CampaignSummary, KeptGroup, SettingScore } from '../../search/campaign/summary.ts';
-import { describeGroup, titleOf } from './text/failure-text.ts';
+import { describeGroup, describeStillFailing, titleOf } from './text/failure-text.ts';
 import { nameSetting } from './text/reproduce.ts';
 import { count } from './text/words.ts';
 
@@ -37,6 +37,8 @@ export function reportToGithub(summary: CampaignSummary): string {
       title: `canary ${nameSetting(canary.setting)} was not detected`,
       message: `${canary.guarantee} was not violated in ${count(canary.runs, 'run')}.`,
     });
+  for (const failure of summary.stillFailing ?? [])
+    errors.push({ level: 'error', title: `${failure.system}: still failing`, message: describeStillFailing(failure) });
   for (const message of summary.unexpected) errors.push({ level: 'error', title: 'unexpected verdict', message });
   const closing: Annotation = { level: 'notice', title: 'capcheck', message: describeCampaign(summary) };
   const caveats = new Set(failures.length === 0 ? [] : settings.flatMap(({ score }) => score.caveats ?? []));

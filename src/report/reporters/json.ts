@@ -57,6 +57,8 @@ export interface RunDocument {
   readonly runs: { readonly planned: number; readonly finished: number };
   readonly results: readonly ResultEntry[];
   readonly failures: readonly GroupEntry[];
+  /** The saved cases of earlier searches that were run again, and have failed. Absent if there are none. */
+  readonly stillFailing?: CampaignSummary['stillFailing'];
   readonly faultNeeds: CampaignSummary['faultNeeds'];
   /** Runs in which the code under test or the harness failed. */
   readonly broken: readonly ReportedError[];
@@ -93,6 +95,7 @@ function composeDocument(summary: CampaignSummary): RunDocument {
       return { ...what, seeds, ...score, marks, failures: failing };
     }),
     failures: failures.map(composeGroup),
+    stillFailing: summary.stillFailing,
     faultNeeds: summary.faultNeeds,
     broken,
     canary,

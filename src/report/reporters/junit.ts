@@ -9,7 +9,7 @@ import type {
   SettingScore,
 } from '../../search/campaign/summary.ts';
 import { settingKey, settingOf, subjectKey } from '../../search/plans/setting.ts';
-import { describeGroup, titleOf } from './text/failure-text.ts';
+import { describeGroup, describeStillFailing, titleOf } from './text/failure-text.ts';
 import { nameSetting } from './text/reproduce.ts';
 import { noteLines, notesOf } from './text/scorecard.ts';
 import { count, describeExercised } from './text/words.ts';
@@ -87,9 +87,17 @@ function composeProblems({
   broken,
   incomplete,
   unexpected,
+  stillFailing = [],
 }: CampaignSummary): readonly Suite[] {
   const isShown = settings.some(({ score }) => score.guarantees.some((one) => one.verdict === 'unknown'));
   const cases = unexpected.map((title): Case => ({ name: 'expected verdict', outcome: 'error', title }));
+  for (const failure of stillFailing)
+    cases.push({
+      name: failure.caseFile,
+      outcome: 'failure',
+      title: 'still failing',
+      text: describeStillFailing(failure),
+    });
   for (const { system: name, score } of systems) {
     const text = notesOf(score).join('\n');
     const untested = score.notTested && `not tested: ${score.notTested.join(', ')}`;

@@ -119,6 +119,13 @@ export interface CanaryReport {
   readonly caseFile: string | null;
 }
 
+/** The saved case of an earlier search, which was run again and has failed. */
+export interface StillFailing extends Pick<RunResult, 'system' | 'variant' | 'outsideFaultModel'> {
+  readonly guarantee: string;
+  readonly caseFile: string;
+  readonly reproduce: string;
+}
+
 /** The summary of a campaign, for all output formats. */
 export interface CampaignSummary {
   readonly codeVersion: string;
@@ -137,6 +144,8 @@ export interface CampaignSummary {
   readonly settings: readonly SettingScore[];
   readonly systems: readonly SystemScore[];
   readonly failures: readonly KeptGroup[];
+  /** Each makes the verdict on its system `violated`, whatever the runs say. */
+  readonly stillFailing?: readonly StillFailing[];
   readonly faultNeeds: readonly FaultNeeds[];
   /** For a campaign of one run: see `Runner.partsOf`. */
   readonly parts?: readonly PartResult[];

@@ -11,7 +11,7 @@ export function renderReport(
   failures: readonly FailureCase[],
   measured: Measured = {},
 ): readonly Page[] {
-  return renderPages(systems, results, linkCases(systems, failures), measured, () => false);
+  return renderPages(systems, results, linkCases(systems, failures), measured, () => undefined);
 }
 
 /** The data that a page carries for its script. */

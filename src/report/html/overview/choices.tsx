@@ -56,7 +56,7 @@ export function ChoiceSection({ view }: { readonly view: ReportView }): VNode | 
         <caption>Runs without injected bugs, within the fault model</caption>
         <TableHead titles={['choice', 'scope', 'measured', 'verdict']} />
         <tbody>
-          <ChoiceRow row={row} />
+          <ChoiceRow row={{ ...row, verdict: choiceVerdict(view, row.name)! }} />
         </tbody>
       </table>
       <p class="quiet">

@@ -1,5 +1,6 @@
 import type { VNode } from 'preact';
 import { clipped, countOf, words } from '../../../history/text/plain-text.ts';
+import type { ReportedError } from '../../../search/campaign/summary.ts';
 import type { RunResult } from '../../../search/plans/run-result.ts';
 import { caseCommand } from '../../command-line.ts';
 import { witnessOf } from '../case/case-view.ts';
@@ -17,10 +18,12 @@ export function FailureList({ view }: { readonly view: ReportView }): VNode | nu
   const groups = failureGroups(view);
   // Such as an incident that the system survives.
   const clean = view.cases.filter(({ result }) => isBug(result) && !isViolated(result));
+  const errors = errorsIn(view);
   if (!hasFailureList(view)) return null;
   return (
     <Section id="failures" title="Failures within the fault model">
-      {groups.length === 0 && <p>None.</p>}
+      {groups.length + errors.length === 0 && <p>None.</p>}
+      {errors.length > 0 && <Errors errors={errors} />}
       {groups.map((group) => (
         <GroupOfFailures key={group.title} view={view} group={group} />
       ))}
@@ -60,8 +63,30 @@ export function LatestFailures({ view }: { readonly view: ReportView }): VNode |
 }
 
 /** Whether there is any run of a correct system within its fault model. */
-export function hasFailureList({ groups, cases }: ReportView): boolean {
-  return groups.correct.length > 0 || cases.some(({ result }) => isBug(result));
+export function hasFailureList(view: ReportView): boolean {
+  return view.groups.correct.length + errorsIn(view).length > 0 || view.cases.some(({ result }) => isBug(result));
+}
+
+function errorsIn({ names, measured: { rows = [] } }: ReportView): readonly ReportedError[] {
+  return rows.filter(({ system }) => names.includes(system)).flatMap(({ errors = [] }) => errors);
+}
+
+function Errors({ errors }: { readonly errors: readonly ReportedError[] }): VNode {
+  return (
+    <div class="failures bug">
+      <h3>
+        Errors <span class="quiet">{countOf(errors.length, 'run')} without a verdict</span>
+      </h3>
+      <ul class="cases">
+        {errors.slice(0, SHOWN).map(({ request: { system, seed, preset }, message, reproduce }) => (
+          <li key={reproduce}>
+            {system}, seed {seed}, {preset}:{' '}
+            <span class="quiet">{clipped(message.split('\n')[0]!, MESSAGE_LENGTH)}</span> <code>{reproduce}</code>
+          </li>
+        ))}
+      </ul>
+    </div>
+  );
 }
 
 function GroupOfFailures({ view, group }: { readonly view: ReportView; readonly group: FailureGroup }): VNode {

@@ -2,12 +2,13 @@ import type { VNode } from 'preact';
 import { scoreRuns } from '../../../checkers/core/claims/scorecard.ts';
 import { finalPhaseStart } from '../../../checkers/core/cluster/phases.ts';
 import type { Claim } from '../../../definition/systems/claim.ts';
+import { crc32 } from '../../../history/bytes.ts';
 import { canonicalText } from '../../../history/canonical.ts';
 import { countOf, countText, durationText, listText, words } from '../../../history/text/plain-text.ts';
 import { countMarks } from '../../../search/campaign/mark-counts.ts';
 import type { RunResult } from '../../../search/plans/run-result.ts';
 import { type CaseView, caseViewOf } from '../case/case-view.ts';
-import { CapMark, ScrollTable, Section, TableHead, VerdictMark } from '../document.tsx';
+import { CapMark, OtherCodeMark, ScrollTable, Section, TableHead, VerdictMark } from '../document.tsx';
 import { Exaggerations, exaggerationsOf } from '../exaggerations.tsx';
 import { documentText } from '../page-html.ts';
 import { TimeScale } from '../plots/frame.tsx';
@@ -21,8 +22,24 @@ import { Guarantees } from './guarantees.tsx';
 import { MIN_SAMPLE, ShareText } from './share.tsx';
 import { costsOf } from './system-cost.ts';
 
-/** Renders one system's page as HTML. */
-export function systemPage(report: ReportView, name: string): string {
+/** Changes whenever the verdicts on a system's page do. The page contains it, to show whether it is current. */
+export function systemPageStamp(report: ReportView, name: string): string {
+  const rows = (report.measured.rows ?? []).filter(({ system }) => system === name);
+  const { cases, results } = onlyOf(report, name);
+  const state = [
+    results.length,
+    rows.map(({ codeVersion, isOtherCode, verdict, incomplete }) => [codeVersion, isOtherCode, verdict, incomplete]),
+    cases.map(({ page, status }) => [page, status]),
+  ];
+  return `verdicts-${crc32(new TextEncoder().encode(JSON.stringify(state))).toString(16)}`;
+}
+
+/**
+ * Renders one system's page as HTML.
+ *
+ * @param isLoaded if not, the report has only an outline of the system, and the page omits what needs its code
+ */
+export function systemPage(report: ReportView, name: string, isLoaded: boolean): string {
   const view = onlyOf(report, name);
   const system = view.factsOf(name);
   const exaggerations = exaggerationsOf(system);
@@ -31,7 +48,7 @@ export function systemPage(report: ReportView, name: string): string {
   const steps = expectedOutsideFault(view);
   return documentText(
     `${name} · capcheck`,
-    <main id="content">
+    <main id="content" data-stamp={systemPageStamp(report, name)}>
       <header>
         <nav aria-label="Breadcrumb">
           <a href="index.html">Report</a> / {name}
@@ -40,7 +57,7 @@ export function systemPage(report: ReportView, name: string): string {
         <h1>
           {name} <CapMark system={system} />
         </h1>
-        {system !== undefined && <p class="lead">{system.claim.statement}</p>}
+        {system?.claim.statement !== undefined && <p class="lead">{system.claim.statement}</p>}
         {system?.original !== undefined && (
           <p class="lead">
             A model of a design by {system.original.company}
@@ -52,12 +69,20 @@ export function systemPage(report: ReportView, name: string): string {
             .
           </p>
         )}
-        {row !== undefined && <p class="quiet">The verdicts are those of code version {row.codeVersion}.</p>}
+        {row !== undefined && (
+          <p class="quiet">
+            <OtherCodeMark row={row} />
+            The verdicts are those of code version {row.codeVersion}.
+          </p>
+        )}
+        {!isLoaded && system !== undefined && (
+          <p class="quiet">Run the system again to see its fault model and its CAP choice.</p>
+        )}
       </header>
       <Guarantees view={view} />
       <FailureList view={view} />
-      {system !== undefined && <FaultModelFacts claim={system.claim} />}
-      <ChoiceSection view={view} />
+      {isLoaded && <FaultModelFacts claim={system!.claim} />}
+      {isLoaded && <ChoiceSection view={view} />}
       <CostSection costs={costsOf(view)} />
       <TradeoffTable view={view} />
       <Exaggerations rows={exaggerations} />

@@ -138,7 +138,8 @@ function PropertyCell({ view, name, score, property }: Row & { readonly property
 }
 
 function TotalCell({ view, name, score }: Row): VNode {
-  if (score.runs === 0 && score.verdict !== 'violated') return <span class="quiet">not run</span>;
+  if (score.runs === 0 && score.verdict !== 'violated' && correctRow(view, name)?.errors === undefined)
+    return <span class="quiet">not run</span>;
   const notes = notesOn(score).length;
   return (
     <>

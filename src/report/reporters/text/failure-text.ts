@@ -2,7 +2,7 @@ import { shownKind } from '../../../checkers/core/implicit-guarantees.ts';
 import type { System } from '../../../definition/systems/system.ts';
 import { formatWitness } from '../../../history/text/part.ts';
 import { clipped, listText } from '../../../history/text/plain-text.ts';
-import type { KeptGroup } from '../../../search/campaign/summary.ts';
+import type { KeptGroup, StillFailing } from '../../../search/campaign/summary.ts';
 import type { RunResult } from '../../../search/plans/run-result.ts';
 import { type ReportedFailure, type Witness, witnessesIn, witnessOf } from '../../html/case/case-view.ts';
 import { failureHeadline } from '../../html/case/headline.ts';
@@ -52,4 +52,8 @@ export function titleOf({ guarantee, anomaly, cause }: KeptGroup['signature']): 
 function describeFaults({ faults }: KeptGroup['signature'], runs: number): string {
   if (faults.length === 0) return '';
   return `, ${runs === 1 ? 'with' : 'all with'} ${faults.join(', ')}`;
+}
+
+export function describeStillFailing({ caseFile, guarantee, reproduce }: StillFailing): string {
+  return `earlier failure ${caseFile}: still failing, it violates ${guarantee}\nreproduce: ${reproduce}`;
 }
