@@ -185,7 +185,7 @@ function expectRules(model: Model, project: Project): void {
   expect(everyMatch(systemPage, STATUS)).toEqual(project.statuses);
   expect(systemPage.includes('from other code')).toBe(row.code !== code);
   expect(
-    /unique ids.*?class="verdict (\w+)"/s.exec(between(systemPage, 'id="guarantees"', '</table>'))![1] === 'holds',
+    /unique ids.*?class="verdict (\w+)"/s.exec(between(systemPage, 'id="guarantees"', '</table>'))?.[1] === 'holds',
   ).toBe(holds);
   if (isOpen) expect(project.headline).not.toMatch(/^No guarantee was violated|^Incomplete/);
   expect(project.rowOf('ids').includes('from other code')).toBe(row.code !== code);

@@ -3,10 +3,11 @@ import { checkChoice } from '../../checkers/core/claims/choice.ts';
 import { judgeScore } from '../../checkers/core/claims/judge.ts';
 import { partialScore, type Score, scoreRuns } from '../../checkers/core/claims/scorecard.ts';
 import type { PlanRequest } from '../../definition/plan.ts';
+import { systemNamed } from '../../definition/systems/look-up.ts';
 import type { CodeSource, System } from '../../definition/systems/system.ts';
 import type { OverviewRow, SystemFacts } from '../../report/html/report-view.ts';
 import { isNarrowedSearch } from '../../search/campaign/choose-settings.ts';
-import { type ReportedError, whyIncomplete } from '../../search/campaign/summary.ts';
+import { type ReportedError, type SystemScore, whyIncomplete } from '../../search/campaign/summary.ts';
 import { codeVersion } from '../../search/cases/code-version.ts';
 import type { RunResult } from '../../search/plans/run-result.ts';
 import { faultsName, subjectKey } from '../../search/plans/setting.ts';
@@ -25,7 +26,6 @@ export function overviewRowOf(
   subject: Subject,
   score: Score,
   incomplete: string | undefined,
-  errors: readonly ReportedError[] = [],
 ): OverviewRow {
   const { variant, outsideFaultModel } = subject;
   const verdicts = {
@@ -42,9 +42,25 @@ export function overviewRowOf(
     facts,
     codeVersion: codeVersion(system),
     incomplete,
-    ...(errors.length > 0 && { errors }),
     ...verdicts,
   };
+}
+
+/** The rows of a search, including those of which every run ended in an error. */
+export function searchedRows(
+  systems: readonly System[],
+  scores: readonly SystemScore[],
+  broken: readonly ReportedError[],
+  incomplete: string | undefined,
+): readonly OverviewRow[] {
+  const errors = Map.groupBy(broken, ({ request }) => subjectKey(request));
+  const scored = new Map(scores.map((one) => [subjectKey(one), one.score]));
+  const subjects = new Map([...scores, ...broken.map(({ request }) => request)].map((one) => [subjectKey(one), one]));
+  return [...subjects].map(([key, subject]) => {
+    const score = scored.get(key) ?? { ...scoreRuns([]), verdict: 'unknown' };
+    const row = overviewRowOf(systemNamed(systems, subject.system), subject, score, incomplete);
+    return errors.has(key) ? { ...row, errors: errors.get(key)! } : row;
+  });
 }
 
 /** The fields that the index and a short page of the system show. The rest is a user's code and data, which may not survive as JSON. */

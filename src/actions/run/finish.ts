@@ -21,7 +21,6 @@ import {
   type CampaignSummary,
   type CanaryReport,
   type KeptGroup,
-  type ReportedError,
   type SettingScore,
   type StopReason,
   type SystemScore,
@@ -40,7 +39,7 @@ import { adviseOnFileSystem } from '../../search/shrink/shrunk-from.ts';
 import { refuseForeignFile } from '../../support/own-files.ts';
 import { prepareDirectory } from '../../support/prepare-directory.ts';
 import { keepingViolation, reportUnwritten } from '../keep-violation.ts';
-import { overviewRowOf } from '../overview/rows.ts';
+import { overviewRowOf, searchedRows } from '../overview/rows.ts';
 import { readEarlierCases } from '../overview/set-aside.ts';
 import { groupByNeeds } from './group-by-needs.ts';
 import { keepFailures, type KeepOptions, keepOthers } from './keep-failures.ts';
@@ -165,16 +164,12 @@ export async function summarize(finished: Finished, terminal: Terminal): Promise
     lastRun === undefined || directory === null
       ? null
       : await keepingViolation(overall, terminal, () => writeRunPage(systems, lastRun));
-  const errorsOf = (subject: SystemScore): readonly ReportedError[] =>
-    broken.filter(({ request }) => subjectKey(request) === subjectKey(subject));
   const updated = isReported
     ? await keepingViolation(overall, terminal, async () => {
         refuseForeignReport(directory);
         const extra = injected.map(({ result }) => result);
         const rows = [
-          ...scores.map((one) =>
-            overviewRowOf(systemNamed(systems, one.system), one, one.score, incomplete, errorsOf(one)),
-          ),
+          ...searchedRows(systems, scores, broken, incomplete),
           ...extra.map((one) => overviewRowOf(systemNamed(systems, one.system), one, scoreRuns([one]), undefined)),
         ];
         const unshown = kept.groups.flatMap(({ hasPage, fastest }) => (hasPage === false ? fastest : []));
