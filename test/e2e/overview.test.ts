@@ -183,7 +183,7 @@ function expectRules(model: Model, project: Project): void {
   // The system's page agrees, whichever systems the command has loaded.
   const { systemPage } = project;
   expect(everyMatch(systemPage, STATUS)).toEqual(project.statuses);
-  expect(systemPage.includes('from other code')).toBe(row.code !== code);
+  expect(between(systemPage, '<header>', '</header>').includes('from other code')).toBe(row.code !== code);
   expect(
     /unique ids.*?class="verdict (\w+)"/s.exec(between(systemPage, 'id="guarantees"', '</table>'))?.[1] === 'holds',
   ).toBe(holds);
