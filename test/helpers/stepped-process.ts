@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { onTestFinished } from 'vitest';
-import type { Engine, ProgramDisk, ProgramProcess, StepResult } from '../../src/services/hosts/engine.ts';
+import type { Engine, HostedPlace, ProgramDisk, ProgramProcess, StepResult } from '../../src/services/hosts/engine.ts';
+import { SupervisorSession } from '../../src/services/hosts/linux/session.ts';
 import { temporaryFolder } from './temporary-folder.ts';
 
 const START_MICROS = 1e9;
@@ -18,7 +19,15 @@ export class SteppedProcess {
   #wakeMicros = START_MICROS;
 
   constructor(engine: Engine, seed = 1) {
-    this.process = engine.start({ seed, folder: () => this.folder, disk: {} as ProgramDisk, place: {} as never });
+    // The files of the host are real, so its disk has nothing to do.
+    const openHost: HostedPlace['openHost'] = (launchIn) => {
+      const session = new SupervisorSession();
+      onTestFinished(() => session.close());
+      const disk = { beginBoot: () => undefined, beforeStep: () => undefined, handle: () => false };
+      return { session, disk, launch: launchIn(this.folder) };
+    };
+    const place = { openHost } as HostedPlace;
+    this.process = engine.start({ seed, folder: () => this.folder, disk: {} as ProgramDisk, place });
     onTestFinished(() => this.process.kill());
   }
 

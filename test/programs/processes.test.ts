@@ -6,7 +6,8 @@ import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { buildSync } from 'esbuild';
 import { beforeEach, describe, expect, onTestFinished, test } from 'vitest';
-import { chooseEngine } from '../../src/services/maelstrom/engines/choose-engine.ts';
+import { confineProgram } from '../../src/services/maelstrom/engines/confine-program.ts';
+import { openSupervisorEngine } from '../../src/services/maelstrom/engines/supervisor-engine.ts';
 import { openRealTimeEngine } from '../../src/services/maelstrom/engines/real-time/real-time-engine.ts';
 import { requireSupervisor } from '../helpers/programs.ts';
 import { stateOf, SteppedProcess } from '../helpers/stepped-process.ts';
@@ -29,12 +30,15 @@ function processesIn(folder: string): number[] {
 
 beforeEach(({ skip }) => skip(process.platform !== 'linux', 'needs Linux'));
 
-describe.each(['supervisor', 'real-time'] as const)('%s', (name) => {
+describe.each([
+  ['supervisor', 'supervisor-engine.ts', openSupervisorEngine],
+  ['real-time', 'real-time/real-time-engine.ts', openRealTimeEngine],
+] as const)('%s', (name, module, open) => {
   beforeEach((context) => {
     if (name === 'supervisor') requireSupervisor(context);
   });
   const shell = (script: string): SteppedProcess =>
-    new SteppedProcess(chooseEngine({ path: '/bin/sh', args: ['-c', script] }, name).engine);
+    new SteppedProcess(open(confineProgram({ path: '/bin/sh', args: ['-c', script] })));
 
   test('passes input, both outputs and the exit code', () => {
     const process = shell('read line; echo "$line"; pwd >&2; exit 3').step('é\n').run();
@@ -55,8 +59,9 @@ describe.each(['supervisor', 'real-time'] as const)('%s', (name) => {
   test('nothing is left running when capcheck is killed', async () => {
     const folder = temporaryFolder();
     const script = `
-      import { chooseEngine } from './src/services/maelstrom/engines/choose-engine.ts';
-      const { engine } = chooseEngine({ path: '/bin/sh', args: ['-c', 'sleep 1000 & while :; do :; done'] }, '${name}');
+      import { confineProgram } from './src/services/maelstrom/engines/confine-program.ts';
+      import { ${open.name} as open } from './src/services/maelstrom/engines/${module}';
+      const engine = open(confineProgram({ path: '/bin/sh', args: ['-c', 'sleep 1000 & while :; do :; done'] }));
       engine.start({ seed: 1, folder: () => ${JSON.stringify(folder)} }).step({ monotonicMicros: 0, wallMicros: 0 }, '');
       setInterval(() => {}, 1000);`;
     const file = join(temporaryFolder(), 'capcheck.mjs');
