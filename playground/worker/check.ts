@@ -1,4 +1,4 @@
-import { checkedHistory, resultOfCheck } from '../../src/actions/check/check.ts';
+import { checkedHistory, resultOfCheck, underGuesses } from '../../src/actions/check/check.ts';
 import { formatResult } from '../../src/actions/check/findings-text.ts';
 import { checkGuarantees } from '../../src/checkers/core/claims/check-claim.ts';
 import { labelFindings, labelSource } from '../../src/checkers/core/claims/labels.ts';
@@ -40,7 +40,8 @@ export async function checkFile(
     });
     const history = new History(operations, { approximateTime: true, hasRealTime });
     report({ text: `Checking ${countOf(history.invocations.length, 'operation')}` });
-    const guarantees = labelFindings(checkGuarantees(history, check.claim), labelSource(history));
+    const asRead = labelFindings(checkGuarantees(history, check.claim), labelSource(history));
+    const guarantees = underGuesses(check, history, asRead);
     const result = resultOfCheck(check, guarantees);
     const { verdict } = result;
     report({ text: `Verdict: ${verdict}. Drawing the page` });

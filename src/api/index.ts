@@ -170,7 +170,9 @@ export { type RecoveryOptions, timelyRecovery } from '../checkers/recovery/timel
 export { boundedStaleness, type StalenessOptions } from '../checkers/staleness/check-staleness.ts';
 export { type StalenessBound, type VersionOptions, visibility } from '../checkers/staleness/stale-reads.ts';
 export { externalConsistency, type TimestampedNames } from '../checkers/timestamps/external-consistency.ts';
-export { type Anomaly, type Verdict, type VerdictKind, verdictOf } from '../checkers/core/verdict.ts';
+export { withAssumptions } from '../checkers/core/assumptions.ts';
+export { assume } from '../history/assumption.ts';
+export { type Anomaly, type Assumption, type Verdict, type VerdictKind, verdictOf } from '../checkers/core/verdict.ts';
 export { invariant } from '../services/definition/invariants/invariant.ts';
 export type {
   InvariantContext,

@@ -1,4 +1,5 @@
 // Reads a history from bytes, wherever they come from. `read.ts` adds files and Node's streams.
+import type { ReaderAssumption } from './assumption.ts';
 import { concat, copyOf, utf8Of } from './bytes.ts';
 import { isPlainObject } from './canonical.ts';
 import { type AssumedTimeUnit, inferTimeUnit, type TimeUnit } from './clock.ts';
@@ -27,6 +28,8 @@ export interface ReadOptions extends Conversion {
   readonly onOtherField?: (name: string) => void;
   /** Called with a caveat for the verdict if the file looks incomplete: it skips an index, or ends mid-line. */
   readonly onIncomplete?: (assumption: string) => void;
+  /** Called with what the reader took for granted, perhaps once on each pass over the file. */
+  readonly onAssumption?: (assumption: ReaderAssumption) => void;
   /** Called on each pass over the file with an outcome log, which is complete once the pass ends. */
   readonly onOutcomes?: (outcomes: OutcomeLog) => void;
   /** Makes the outcome log detailed enough to find every outage longer than this. */

@@ -1,8 +1,9 @@
+import { withAssumptions } from '../checkers/core/assumptions.ts';
 import type { Guarantee, HistoryFile } from '../checkers/core/guarantee.ts';
 import { type IncrementalCheck, overriding } from '../checkers/core/online/incremental-check.ts';
 import { adviceOnName } from '../checkers/core/operations/names.ts';
-import { withAssumptions } from '../checkers/core/verdict.ts';
 import { specsWith } from '../checkers/linearizability/specs/catalog.ts';
+import { assume } from '../history/assumption.ts';
 import { History } from '../history/history.ts';
 import { HistoryError, show } from '../history/history-error.ts';
 import type { Operation } from '../history/operation.generated.ts';
@@ -66,7 +67,7 @@ export function withDeclaredOperations(workload: Workload, selection: Selection)
     ...guarantee,
     check(all) {
       const { history, assumed } = all.view(select);
-      return withAssumptions(check(history), assumed);
+      return withAssumptions(check(history), assumed.map(assume.declared));
     },
     ...(checkFile && fs === undefined && { checkFile: (file) => checkFile(validating(file)) }),
     ...(online && { online: { ...online, start: () => filterCalls(online.start(), admits) } }),
@@ -84,5 +85,7 @@ function filterCalls(check: IncrementalCheck, admits: (invoke: Operation) => boo
   const excluded = new Set<string>();
   const invoke: IncrementalCheck['invoke'] = (call) =>
     admits(call.invoke) ? check.invoke(call) : void excluded.add(call.invoke.f);
-  return overriding(check, { invoke }, (verdict) => withAssumptions(verdict, describeExcluded(excluded)));
+  return overriding(check, { invoke }, (verdict) =>
+    withAssumptions(verdict, describeExcluded(excluded).map(assume.declared)),
+  );
 }

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { Readable } from 'node:stream';
 import { describe, expect, it } from 'vitest';
 import { checkIsolation } from '../../src/checkers/isolation/check-isolation.ts';
-import type { Assumption } from '../../src/checkers/isolation/assumptions.ts';
+import type { VersionAssumption } from '../../src/checkers/isolation/assumptions.ts';
 import type { IsolationLevel } from '../../src/checkers/isolation/level.ts';
 import type { History } from '../../src/history/history.ts';
 import { readHistory } from '../../src/history/read.ts';
@@ -18,7 +18,7 @@ interface Line {
   readonly level: IsolationLevel;
   /** For cases in which Elle was run with a list of anomalies instead of a level. */
   readonly asked: readonly string[];
-  readonly assume: readonly Assumption[];
+  readonly assume: readonly VersionAssumption[];
   readonly valid: boolean | 'unknown';
   readonly anomalies: readonly string[];
 }

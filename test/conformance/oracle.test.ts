@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Verdict } from '../../src/checkers/core/verdict.ts';
-import type { Assumption } from '../../src/checkers/isolation/assumptions.ts';
+import type { VersionAssumption } from '../../src/checkers/isolation/assumptions.ts';
 import { checkIsolation } from '../../src/checkers/isolation/check-isolation.ts';
 import { impliedLevels, type IsolationLevel } from '../../src/checkers/isolation/level.ts';
 import type { TransactionKind } from '../../src/checkers/isolation/transactions.ts';
@@ -48,7 +48,7 @@ const corpora: readonly { workload: TransactionKind; kind: Truth['kind'] }[] = [
 ];
 
 /** Elle's option sets for registers. */
-const assumptions: Readonly<Record<string, readonly Assumption[]>> = {
+const assumptions: Readonly<Record<string, readonly VersionAssumption[]>> = {
   wfr: ['writes-follow-reads'],
   seq: ['sequential-keys'],
   lin: ['linearizable-keys'],

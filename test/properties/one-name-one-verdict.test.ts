@@ -145,7 +145,10 @@ test('`fs` selects operations like --only', async () => {
   expect(checkDirectly(workloadNamed('set', { fs: ['add', 'read'] }), records)).toBe('holds');
   const monitor = createMonitor(workloadNamed('set', { fs: ['add', 'read'] }).guarantees[0]!);
   for (const record of records) monitor.add(record);
-  expect(monitor.end()).toMatchObject({ verdict: 'holds', assumed: ['the excluded operation ping changed nothing'] });
+  expect(monitor.end()).toMatchObject({
+    verdict: 'holds',
+    assumed: [{ kind: 'declared', text: 'the excluded operation ping changed nothing' }],
+  });
   const { code } = await runCliHere('check', fileWith(records), '--workload', 'set', '--only', 'add', '--only', 'read');
   expect(code).toBe(0);
 });

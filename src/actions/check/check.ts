@@ -1,9 +1,13 @@
+import { withAssumptions } from '../../checkers/core/assumptions.ts';
+import { checkGuarantees } from '../../checkers/core/claims/check-claim.ts';
 import { verdictOnClaim } from '../../checkers/core/claims/judge.ts';
 import type { Verdict, VerdictKind } from '../../checkers/core/verdict.ts';
 import type { Spec } from '../../checkers/linearizability/spec.ts';
 import type { ProgressGuarantee } from '../../checkers/progress/check-progress.ts';
 import type { Progress } from '../../checkers/progress/measure-progress.ts';
 import type { Claim } from '../../definition/systems/claim.ts';
+import type { OtherReading, ReaderAssumption } from '../../history/assumption.ts';
+import { HistoryError } from '../../history/history-error.ts';
 import type { History } from '../../history/history.ts';
 import type { ReadOptions } from '../../history/input.ts';
 import type { OutcomeLog } from '../../history/outcome-log.ts';
@@ -38,7 +42,7 @@ export interface Check {
 export interface CheckJob extends Check {
   readonly file: string;
   /** Lists the assumptions made about the file. Call this only after the file has been read. */
-  readonly assumed: () => readonly string[];
+  readonly assumed: () => readonly ReaderAssumption[];
   /** Call `outcomes` and `progress` only after the file has been read. */
   readonly outcomes: () => OutcomeLog;
   readonly progress: () => Progress;
@@ -62,7 +66,7 @@ export interface FileResult {
   readonly notTested?: readonly string[];
   readonly progress: Progress;
   /** Any inferred options, such as the time unit, and any fields that were not checked. */
-  readonly assumed?: readonly string[];
+  readonly assumed?: readonly Pick<ReaderAssumption, 'kind' | 'text'>[];
   /** Present if an online check did not read its input to the end. */
   readonly stopped?: Stop;
 }
@@ -72,11 +76,48 @@ export function fullClaim({ claim, progressGuarantees }: CheckJob): Check['claim
   return { ...claim, guarantees: [...claim.guarantees, ...progressGuarantees] };
 }
 
+/** Whether the findings on a file must pass through `underGuesses`. Call this only after the file has been read. */
+export function hasGuesses(job: CheckJob): boolean {
+  return job.assumed().some(({ kind }) => kind === 'guessed');
+}
+
+/**
+ * Checks the other reading of each guess about the file, and leaves the findings standing that are the same under it.
+ *
+ * @param history the whole history; undefined if only a part was kept, so that no other reading can be checked
+ */
+export function underGuesses(
+  job: CheckJob,
+  history: History | undefined,
+  findings: readonly CheckFinding[],
+): readonly CheckFinding[] {
+  const guesses = job.assumed().filter((one) => one.kind === 'guessed');
+  const others = guesses.map(({ otherwise }) => (history && otherwise ? checkOther(job, otherwise, history) : []));
+  return findings.map((finding) => {
+    const assumed = guesses.map((guess, i) => {
+      const other = others[i]!.find(({ name }) => name === finding.name);
+      return { ...guess, otherwise: other?.verdict.verdict ?? 'unknown' };
+    });
+    const verdict = withAssumptions(finding.verdict, assumed);
+    // The result lists the guesses once for the whole file.
+    return verdict.verdict === 'unknown' ? { ...finding, verdict } : finding;
+  });
+}
+
+function checkOther(job: CheckJob, reading: NonNullable<OtherReading>, history: History): readonly CheckFinding[] {
+  try {
+    return checkGuarantees(reading(history), fullClaim(job));
+  } catch (error) {
+    if (error instanceof HistoryError) return [];
+    throw error;
+  }
+}
+
 /** Call this only after the file has been read. */
 export function resultOfCheck(job: CheckJob, findings: readonly CheckFinding[], stopped?: Stop): FileResult {
   const vacuous = findings.flatMap(({ name, verdict }) => (verdict.verdict === 'vacuous' ? name : []));
   const notTested = [...vacuous, ...job.leftOut];
-  const assumed = job.assumed();
+  const assumed = job.assumed().map(({ kind, text }) => ({ kind, text }));
   return {
     file: job.file,
     verdict: verdictOnClaim(job.claim, findings, job.isNarrowed),

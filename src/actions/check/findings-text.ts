@@ -22,7 +22,7 @@ const STOPPED_NOTE =
 export function formatResult(result: FileResult, headline?: Headline, formatTable?: typeof FormatTable): string {
   return [
     formatFindings(result.file, result.guarantees, headline),
-    ...(result.assumed ?? []).map((one) => `  assumed: ${one}\n`),
+    ...(result.assumed ?? []).map(({ text }) => `  assumed: ${text}\n`),
     formatUntested(result),
     result.stopped?.reason === 'violation' ? STOPPED_NOTE : '',
     formatProgress(result.progress, formatTable),
@@ -59,7 +59,8 @@ function explain(verdict: Verdict, headline: Headline | undefined): readonly str
     if (refuted.length > 0) lines.push(`weakest level refuted: ${refuted.join(', ')}`);
     if (undecided.length > 0) lines.push(`undecided within the budget: ${undecided.join(', ')}`);
   }
-  if (verdict.assumed !== undefined) lines.push(`assumed: ${verdict.assumed.join('; ') || 'nothing'}`);
+  const assumed = verdict.assumed?.map(({ text }) => text);
+  if (assumed !== undefined) lines.push(`assumed: ${assumed.join('; ') || 'nothing'}`);
   const warnings = verdict.warnings?.filter(({ message }) => headline?.what.endsWith(message) !== true) ?? [];
   lines.push(...warnings.map(({ message }) => `warning: ${message}`));
   if (verdict.verdict === 'holds') return lines;

@@ -1,12 +1,14 @@
+import { assume } from '../../history/assumption.ts';
 import { narrow } from '../../history/canonical.ts';
 import type { History } from '../../history/history.ts';
 import { countOf } from '../../history/text/plain-text.ts';
 import { cite, sentence, type Sentence } from '../../history/text/sentence.ts';
 import { checkOptions, is } from '../../support/options.ts';
+import { withAssumptions } from '../core/assumptions.ts';
 import { Findings } from '../core/findings.ts';
 import type { StepBudget } from '../core/graph/path.ts';
 import { add, type Integer } from '../core/operations/integer.ts';
-import { type Verdict, withAssumptions } from '../core/verdict.ts';
+import type { Verdict } from '../core/verdict.ts';
 import {
   type IsolationLevel,
   parseWorkloadLevel,
@@ -180,8 +182,10 @@ export function checkBank(history: History, options: BankOptions = {}): Verdict 
   const [, refuted] = REFUTES.find(([kind]) => findings.has(kind)) ?? ['', []];
   const share = `${balanced.length} of ${exercised.reads} reads`;
   return withAssumptions(workloadVerdict(requested, refuted, anomalies, exercised), [
-    ...(witnesses.length > 0 ? [`the total is ${total}, as in ${share} (set it with --total, option \`total\`)`] : []),
-    ...(isReplayed && !options.opening ? [openingRead ? OPENING_READ : NO_OPENING] : []),
+    ...(witnesses.length > 0
+      ? [assume.declared(`the total is ${total}, as in ${share} (set it with --total, option \`total\`)`)]
+      : []),
+    ...(isReplayed && !options.opening ? [assume.declared(openingRead ? OPENING_READ : NO_OPENING)] : []),
   ]);
 }
 

@@ -1,9 +1,11 @@
+import { assume } from '../../history/assumption.ts';
 import { canonicalText, identityOf } from '../../history/canonical.ts';
 import type { History } from '../../history/history.ts';
 import { cite, sentence } from '../../history/text/sentence.ts';
 import { isPair } from '../../history/text/values.ts';
 import { partitionPoint } from '../../support/binary-search.ts';
 import { checkOptions, is } from '../../support/options.ts';
+import { withAssumptions } from '../core/assumptions.ts';
 import { readCore } from '../core/cluster/core.ts';
 import { finalInvocations, finalPhaseStart } from '../core/cluster/phases.ts';
 import { Findings, isInvocation } from '../core/findings.ts';
@@ -22,7 +24,7 @@ import { initialValueOf, toInitialValues } from '../core/operations/initial-valu
 import { acknowledgedAt, startOf } from '../core/operations/precedence.ts';
 import { isEmpty } from '../core/operations/signatures.ts';
 import { resultOf, withOtherType } from '../core/operations/values.ts';
-import { type Verdict, withAssumptions, withHints } from '../core/verdict.ts';
+import { type Verdict, withHints } from '../core/verdict.ts';
 import {
   itemsIn,
   type RegisterRule,
@@ -259,11 +261,14 @@ function check(history: History, options: ConvergedValuesOptions): Verdict {
     ...(findings.has('replaced-value') && !isRegister && !options.allowResurrection ? [HINT_ON_TOMBSTONES] : []),
     ...(findings.has('unwritten-value') && isRegister && options.initial === undefined ? [HINT_ON_INITIAL] : []),
   ];
-  return withAssumptions(withHints(verdict, hints), [
-    ...order.assumed,
-    ...assumptionsOf(options, writes),
-    ...(unread.length === 0 ? [] : [`no acknowledged update was checked for the keys ${cite.list(unread).message}`]),
-  ]);
+  return withAssumptions(
+    withHints(verdict, hints),
+    [
+      ...order.assumed,
+      ...assumptionsOf(options, writes),
+      ...(unread.length === 0 ? [] : [`no acknowledged update was checked for the keys ${cite.list(unread).message}`]),
+    ].map(assume.declared),
+  );
 }
 
 function readsOfFinalPhase(history: History, reads: readonly Access[]) {

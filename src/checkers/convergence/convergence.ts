@@ -1,3 +1,4 @@
+import { assume } from '../../history/assumption.ts';
 import { identityOf } from '../../history/canonical.ts';
 import { History, type Invocation } from '../../history/history.ts';
 import { HistoryError } from '../../history/history-error.ts';
@@ -6,6 +7,7 @@ import { countOf } from '../../history/text/plain-text.ts';
 import { cite } from '../../history/text/sentence.ts';
 import { partitionPoint } from '../../support/binary-search.ts';
 import { checkOptions, is, type Schema } from '../../support/options.ts';
+import { withAssumptions } from '../core/assumptions.ts';
 import { isOfCore, readCore } from '../core/cluster/core.ts';
 import { reachesCore } from '../core/cluster/in-core.ts';
 import { finalPhaseStart } from '../core/cluster/phases.ts';
@@ -23,7 +25,7 @@ import {
 import { hasFinalMarks, HINT_ON_FINAL, isMarkedFinal } from '../core/operations/final-reads.ts';
 import { isEmpty } from '../core/operations/signatures.ts';
 import { resultOf } from '../core/operations/values.ts';
-import { type Verdict, verdictOf, withAssumptions, withHints } from '../core/verdict.ts';
+import { type Verdict, verdictOf, withHints } from '../core/verdict.ts';
 import { compareCopies, type Copy, type CopyComparison, finalObservations, nodeOf, replicaUsedBy } from './copies.ts';
 import { unsettledKeys } from './unsettled-writes.ts';
 
@@ -165,7 +167,7 @@ export function checkConvergence(history: History, options: ConvergenceOptions =
   );
   return withAssumptions(
     withHints(verdict, read.anomalies.length > 0 ? final.hints : []),
-    replicas === undefined ? final.assumed : [],
+    replicas === undefined ? final.assumed.map(assume.declared) : [],
   );
 }
 

@@ -2,11 +2,20 @@ import { identityOf } from '../../history/canonical.ts';
 import { History, type Invocation } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.generated.ts';
 import { cite, type Sentence, sentence, sentenceOf } from '../../history/text/sentence.ts';
+import { withAssumptions } from './assumptions.ts';
 import { addCounts } from './counts.ts';
 import type { Guarantee } from './guarantee.ts';
 import { ifViolated, type IncrementalCheck } from './online/incremental-check.ts';
 import { hasFinalMarks } from './operations/final-reads.ts';
-import { type Anomaly, overallVerdict, type Unknown, type Vacuous, type Verdict, type Violated } from './verdict.ts';
+import {
+  type Anomaly,
+  type Assumption,
+  overallVerdict,
+  type Unknown,
+  type Vacuous,
+  type Verdict,
+  type Violated,
+} from './verdict.ts';
 
 interface KeyResult {
   readonly key: unknown;
@@ -98,14 +107,19 @@ function checkEachKey(history: History, check: Guarantee['check']): Verdict {
 
 function merge(results: readonly KeyResult[]): Verdict {
   if (results.length === 1 && results[0]!.key === undefined) return results[0]!.verdict;
-  const exercised = addCounts<string>([{ keys: results.length }, ...results.map(({ verdict }) => verdict.exercised)]);
+  return withAssumptions(mergeFindings(results), assumptionsOf(results));
+}
+
+function mergeFindings(results: readonly KeyResult[]): Verdict {
+  const untestedKeys = results.filter(({ verdict }) => verdict.verdict === 'vacuous').length;
+  const keys = { keys: results.length, ...(untestedKeys > 0 && { untestedKeys }) };
+  const exercised = addCounts<string>([keys, ...results.map(({ verdict }) => verdict.exercised)]);
   const kind = overallVerdict(results.map(({ verdict }) => verdict.verdict));
   if (kind === 'unknown' || kind === 'vacuous') return { verdict: kind, exercised, reason: reasonFor(kind, results) };
-  const assumed = assumptionsOf(results);
   const warnings = results.flatMap(({ key, verdict }) =>
     'reason' in verdict ? [] : (verdict.warnings ?? []).map((warning) => onKey(key, warning)),
   );
-  const common = { exercised, ...(assumed.length > 0 && { assumed }), ...(warnings.length > 0 && { warnings }) };
+  const common = { exercised, ...(warnings.length > 0 && { warnings }) };
   if (kind === 'holds') return { verdict: kind, ...common };
   const all = results.flatMap(({ key, verdict }) =>
     verdict.verdict === 'violated' ? verdict.anomalies.map((one): Anomaly => ({ ...one, ...onKey(key, one) })) : [],
@@ -137,14 +151,16 @@ function reasonFor(kind: 'unknown' | 'vacuous', results: readonly KeyResult[]): 
   return `${citeKeys([first])}: ${(first.verdict as Unknown | Vacuous).reason}`;
 }
 
-/** Lists each assumption once, with the keys that it applies to. An untested key counts as an assumption too. */
-function assumptionsOf(results: readonly KeyResult[]): readonly string[] {
+/** Lists each assumption once, with the keys that it applies to. A key's verdict has settled its guesses already. */
+function assumptionsOf(results: readonly KeyResult[]): readonly Assumption[] {
   const all = results.flatMap((result) => {
-    const { verdict } = result;
-    const texts = 'reason' in verdict ? [`not checked because ${verdict.reason}`] : (verdict.assumed ?? []);
-    return texts.map((text) => ({ ...result, text }));
+    const assumed: readonly Assumption[] = 'assumed' in result.verdict ? result.verdict.assumed : [];
+    return assumed.filter(({ kind }) => kind !== 'guessed').map((assumption) => ({ ...result, assumption }));
   });
-  return [...Map.groupBy(all, ({ text }) => text)].map(([text, alike]) => `${citeKeys(alike)}: ${text}`);
+  return [...Map.groupBy(all, ({ assumption }) => assumption.text)].map(([text, alike]) => ({
+    ...alike[0]!.assumption,
+    text: `${citeKeys(alike)}: ${text}`,
+  }));
 }
 
 /** The anomalies of one kind on all keys. Within a key, each `count` is already the total. */

@@ -1,3 +1,4 @@
+import type { Declared, Guessed, Unconfirmed } from '../../history/assumption.ts';
 import type { Sentence } from '../../history/text/sentence.ts';
 import type { CoreCertificate, LinearizationCertificate } from '../linearizability/certificate.ts';
 
@@ -77,6 +78,9 @@ export interface LevelFindings {
 
 export type VerdictKind = 'holds' | 'violated' | 'unknown' | 'vacuous';
 
+/** What a check took for granted. A guess has the verdict under its other reading. See `withAssumptions`. */
+export type Assumption = Declared | Guessed<VerdictKind> | Unconfirmed;
+
 /** The verdict that a test declares in `expect`. */
 export type ExpectedVerdict = 'holds' | 'violated';
 
@@ -92,8 +96,8 @@ export interface Holds {
   readonly verdict: 'holds';
   readonly exercised: Exercised;
   readonly reads?: Reads;
-  /** Assumptions beyond the history, if any. */
-  readonly assumed?: readonly string[];
+  /** Declarations, and guesses that made no difference. */
+  readonly assumed?: readonly Assumption[];
   readonly levels?: LevelFindings;
   /** Problems that the history proves, although the guarantee allows them. */
   readonly warnings?: readonly Sentence[];
@@ -106,7 +110,7 @@ export interface Violated {
   readonly verdict: 'violated';
   readonly exercised: Exercised;
   readonly anomalies: readonly [Anomaly, ...Anomaly[]];
-  readonly assumed?: readonly string[];
+  readonly assumed?: readonly Assumption[];
   /** Other interpretations of the history under which it might be correct. */
   readonly hints?: readonly string[];
   /** Other problems that the history proves, whether or not the guarantee allows them. */
@@ -115,11 +119,11 @@ export interface Violated {
   readonly levels?: LevelFindings;
 }
 
-/** A budget ran out before the check reached an answer. */
+/** A budget ran out before the check reached an answer, or the answer depends on a guess. */
 export interface Unknown {
   readonly verdict: 'unknown';
   readonly exercised: Exercised;
-  /** Which budget ran out, and how far the check got. */
+  /** Which budget ran out and how far the check got, or the guess and what decides it. */
   readonly reason: string;
 }
 
@@ -130,6 +134,8 @@ export interface Vacuous {
   readonly reads?: Reads;
   /** The events that the history lacks. */
   readonly reason: string;
+  /** The writes that went unconfirmed. They keep other keys of the same history from making it hold. */
+  readonly assumed?: readonly Unconfirmed[];
 }
 
 /** The result of checking one guarantee against one history. */
@@ -192,12 +198,6 @@ export function combinedVerdict(demands: readonly GuaranteeOutcome[], isNarrowed
 /** The verdict on a single run, which is the narrowest search. */
 export function verdictOnRun(guarantees: readonly GuaranteeOutcome[]): VerdictKind {
   return combinedVerdict(guarantees, true);
-}
-
-/** Adds assumptions to a verdict. `unknown` and `vacuous` verdicts are returned unchanged. */
-export function withAssumptions<V extends Verdict>(verdict: V, assumptions: readonly string[]): V {
-  if (assumptions.length === 0 || (verdict.verdict !== 'holds' && verdict.verdict !== 'violated')) return verdict;
-  return { ...verdict, assumed: [...(verdict.assumed ?? []), ...assumptions] };
 }
 
 /** Adds hints to a `violated` verdict. Other verdicts are returned unchanged. */

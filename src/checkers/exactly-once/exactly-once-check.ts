@@ -1,15 +1,17 @@
+import { assume } from '../../history/assumption.ts';
 import { canonicalText, identityOf } from '../../history/canonical.ts';
 import type { Invocation } from '../../history/history.ts';
 import { show } from '../../history/history-error.ts';
 import type { Operation } from '../../history/operation.generated.ts';
 import { countOf, listText } from '../../history/text/plain-text.ts';
 import { isFields } from '../../history/text/values.ts';
+import { withAssumptions } from '../core/assumptions.ts';
 import { Findings, isInvocation } from '../core/findings.ts';
 import { ifViolated, type IncrementalCheck } from '../core/online/incremental-check.ts';
 import { hasFinalMarks, HINT_ON_FINAL, isMarkedFinal } from '../core/operations/final-reads.ts';
 import { startOf } from '../core/operations/precedence.ts';
 import { resultOf, valueError } from '../core/operations/values.ts';
-import { type Verdict, type Violated, withAssumptions } from '../core/verdict.ts';
+import type { Verdict, Violated } from '../core/verdict.ts';
 import { compareEffects, type EffectCounts } from './compare-effects.ts';
 import type { Attempt, Effects, Sighting } from './effects.ts';
 import { access, type EffectSource, type ExactlyOnceOptions, type SightingSource } from './options.ts';
@@ -130,7 +132,7 @@ export class ExactlyOnceCheck implements IncrementalCheck {
     if (verdict.verdict !== 'holds' || counts.unchecked === 0) return verdict;
     const unchecked = countOf(counts.unchecked, 'acknowledged request');
     return withAssumptions(verdict, [
-      `no loss among ${unchecked} that a delivery of unknown outcome may have consumed`,
+      assume.declared(`no loss among ${unchecked} that a delivery of unknown outcome may have consumed`),
     ]);
   }
 

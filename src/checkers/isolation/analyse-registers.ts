@@ -1,5 +1,5 @@
 import { Findings } from '../core/findings.ts';
-import { assumedVersions, type Assumption } from './assumptions.ts';
+import { assumedVersions, type VersionAssumption } from './assumptions.ts';
 import { type Cycle, CycleSearch, type CyclesOfKind, type RespectedOrder } from './cycle-search.ts';
 import { findCyclicPart } from './cyclic-part.ts';
 import type { Dependencies } from './dependencies.ts';
@@ -23,7 +23,10 @@ import type { Transactions } from './transactions.ts';
 import { decideByView, isWeak } from './weak/decide-weak.ts';
 
 /** Analyses a register history. Values are unique, so each read identifies the write that it saw. */
-export function analyseRwRegister(transactions: Transactions, assumptions: readonly Assumption[]): IsolationAnalysis {
+export function analyseRwRegister(
+  transactions: Transactions,
+  assumptions: readonly VersionAssumption[],
+): IsolationAnalysis {
   const findings = new Findings();
   const reads = matchRegisterReads(transactions, findings);
   const assumed = assumedVersions(transactions, reads, assumptions);

@@ -28,7 +28,7 @@ import type { Transactions } from './transactions.ts';
  * - `versions`: the versions of each key, oldest first, as the store reports them.
  * - `transactionOrder`: the order of transactions as the store reports it, from the index of a completion to a rank.
  */
-export type Assumption =
+export type VersionAssumption =
   | 'initial-state'
   | 'writes-follow-reads'
   | 'sequential-keys'
@@ -36,7 +36,7 @@ export type Assumption =
   | { readonly versions: ReadonlyMap<unknown, readonly unknown[]> }
   | { readonly transactionOrder: ReadonlyMap<number, number> };
 
-export function nameAssumption(assumption: Assumption): string {
+export function nameAssumption(assumption: VersionAssumption): string {
   if (typeof assumption === 'string') return assumption;
   return 'versions' in assumption ? 'given versions' : 'given transaction order';
 }
@@ -72,7 +72,7 @@ function touchesOf(transactions: Transactions, readsFrom: Int32Array, t: number)
 export function assumedVersions(
   transactions: Transactions,
   reads: RegisterReads,
-  assumptions: readonly Assumption[],
+  assumptions: readonly VersionAssumption[],
 ): VersionEdge[] {
   return assumptions.flatMap((assumption) => {
     const edges = edgesOf(transactions, reads, assumption);
@@ -82,7 +82,7 @@ export function assumedVersions(
 
 type Edge = readonly [key: number, before: number, after: number];
 
-function edgesOf(transactions: Transactions, reads: RegisterReads, assumption: Assumption): Edge[] {
+function edgesOf(transactions: Transactions, reads: RegisterReads, assumption: VersionAssumption): Edge[] {
   // `registerDependencies` always adds the `initial-state` edges, so there is nothing to add here.
   if (assumption === 'initial-state') return [];
   if (assumption === 'writes-follow-reads') return followReads(transactions, reads);

@@ -1,3 +1,4 @@
+import { assume } from '../../history/assumption.ts';
 import { canonicalText, identityOf } from '../../history/canonical.ts';
 import type { History } from '../../history/history.ts';
 import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
@@ -8,7 +9,7 @@ import { withOtherType } from '../core/operations/values.ts';
 import type { Exercised, Verdict } from '../core/verdict.ts';
 import { analyseListAppend } from './analyse-lists.ts';
 import { analyseRwRegister } from './analyse-registers.ts';
-import { type Assumption, nameAssumption } from './assumptions.ts';
+import { type VersionAssumption, nameAssumption } from './assumptions.ts';
 import { citedIndex } from './describe.ts';
 import { analyseKeyValues } from './key-value/analyse-key-values.ts';
 import { readKeyValues } from './key-value/read-key-values.ts';
@@ -29,7 +30,7 @@ export interface IsolationOptions {
   readonly level: IsolationLevel;
   readonly workload: TransactionKind;
   /** Assumptions about the registers' version order, beyond what the data proves. Default: none. */
-  readonly assume?: readonly Assumption[];
+  readonly assume?: readonly VersionAssumption[];
   /**
    * Maximum number of steps of the search before the verdict is `unknown`. A step visits one edge or one read, and takes
    * about 40 ns. Default: 500 million.
@@ -178,7 +179,7 @@ export function checkTransactions(transactions: Transactions, options: Isolation
   const common = {
     exercised,
     ...(options.allLevels === true && { levels }),
-    assumed,
+    assumed: assumed.map(assume.declared),
     ...(warning === undefined ? {} : { warnings: [warning] }),
   };
   if (verdict === 'violated') {
@@ -232,7 +233,7 @@ function warnOfLoss({ lost }: IsolationAnalysis, verdict: 'holds' | 'violated'):
 }
 
 /** Names of the assumptions. Every verdict on registers assumes the initial state, even if it is not listed. */
-function namesOf(assumptions: readonly Assumption[] = []): readonly string[] {
+function namesOf(assumptions: readonly VersionAssumption[] = []): readonly string[] {
   return [...new Set(['initial-state', ...assumptions.map(nameAssumption)])];
 }
 

@@ -1,15 +1,17 @@
+import { assume } from '../../history/assumption.ts';
 import type { History } from '../../history/history.ts';
 import { UnknownNameError } from '../../support/unknown-name-error.ts';
+import { withAssumptions } from '../core/assumptions.ts';
 import type { Guarantee } from '../core/guarantee.ts';
 import { isMarkedFinal } from '../core/operations/final-reads.ts';
 import { type InitialValues, toInitialValues } from '../core/operations/initial-values.ts';
-import { type Verdict, verdictOf, withAssumptions } from '../core/verdict.ts';
+import { type Verdict, verdictOf } from '../core/verdict.ts';
 import { checkLevel, sweepHistory } from '../timestamps/check-timestamps.ts';
 import { EXTERNAL_CONSISTENCY } from '../timestamps/external-consistency.ts';
 import { externalLevel, parseTimestampLevel } from '../timestamps/level.ts';
 import { TimestampedInput } from '../timestamps/timestamped.ts';
 import { TimestampedBuilder } from '../timestamps/timestamped-history.ts';
-import type { Assumption } from './assumptions.ts';
+import type { VersionAssumption } from './assumptions.ts';
 import type { IsolationOptions } from './check-isolation.ts';
 import { isolation, ISOLATION_ANOMALIES } from './isolation.ts';
 import { IsolationError, type IsolationLevel, parseLevel } from './level.ts';
@@ -28,7 +30,7 @@ export interface TransactionCheckOptions extends Pick<
    * Assumptions about the version order, beyond what the data proves. `timestamps` uses the store's own order, from the
    * `commitTimestamp`, `startTimestamp` and `readTimestamp` fields. Default: none.
    */
-  readonly assume?: readonly (Assumption | 'timestamps')[];
+  readonly assume?: readonly (VersionAssumption | 'timestamps')[];
   /** The value of all keys before the first write, an object of values by key, or a function of the key. Default: null. */
   readonly initial?: unknown;
 }
@@ -120,12 +122,12 @@ function isolationByTimestamps(
   const { name } = level;
   const checksFinalReads = level.order !== 'realtime' && allowStaleFinalReads !== true;
   // The verdict on an isolation level already states that it assumes the timestamps.
-  const assume = (verdict: Verdict, { assumed }: TimestampedInput): Verdict =>
-    withAssumptions(needingReads(verdict), isExternal ? ['timestamps', ...assumed] : assumed);
+  const annotate = (verdict: Verdict, { assumed }: TimestampedInput): Verdict =>
+    withAssumptions(needingReads(verdict), (isExternal ? ['timestamps', ...assumed] : assumed).map(assume.declared));
   const check = (history: History): Verdict => {
     const input = new TimestampedInput(kind);
     for (const operation of history.operations) input.push(operation);
-    const verdict = assume(checkLevel(history, level, initial), input);
+    const verdict = annotate(checkLevel(history, level, initial), input);
     if (verdict.verdict !== 'holds' || !checksFinalReads || !history.invocations.some(isMarkedFinal)) return verdict;
     return withFinalReads(verdict, readTransactions(history, kind, initial));
   };
@@ -157,7 +159,7 @@ function isolationByTimestamps(
         input.push(operation);
         builder.push(operation);
       });
-      const verdict = assume(sweepHistory(builder.finish(hasRealTime), level, initial), input);
+      const verdict = annotate(sweepHistory(builder.finish(hasRealTime), level, initial), input);
       if (verdict.verdict !== 'holds' || !checksFinalReads || !hasFinalReads) return verdict;
       return withFinalReads(verdict, readTransactions(await file.history(), kind, initial));
     },

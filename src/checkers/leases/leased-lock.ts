@@ -1,3 +1,4 @@
+import { assume } from '../../history/assumption.ts';
 import { canonicalText } from '../../history/canonical.ts';
 import { History } from '../../history/history.ts';
 import { HistoryError } from '../../history/history-error.ts';
@@ -5,9 +6,10 @@ import type { Operation } from '../../history/operation.generated.ts';
 import { cite, sentence } from '../../history/text/sentence.ts';
 import { partitionPoint } from '../../support/binary-search.ts';
 import { MICROS_PER_MILLI } from '../../support/units.ts';
+import { withAssumptions } from '../core/assumptions.ts';
 import type { Guarantee } from '../core/guarantee.ts';
 import { acknowledgedAt, mayPrecede } from '../core/operations/precedence.ts';
-import { type Anomaly, type Unknown, type Verdict, verdictOf, withAssumptions, withHints } from '../core/verdict.ts';
+import { type Anomaly, type Unknown, type Verdict, verdictOf, withHints } from '../core/verdict.ts';
 import type { BudgetOptions } from '../linearizability/budgets.ts';
 import { checkLinearizability } from '../linearizability/check-linearizability.ts';
 import { requireRealTime } from '../linearizability/linearizable.ts';
@@ -57,7 +59,7 @@ function checkLeases(history: History, options: Options): Verdict {
     search(requests.filter(isCertainOrRelease), { ...options, reentry: 'keep' }) === undefined;
   const hint =
     'no leases overlap if an acquire by the holder changes nothing. If your lock works that way, use --reentry keep';
-  return withHints(withAssumptions(verdict, assumed), dependsOnReentry ? [hint] : []);
+  return withHints(withAssumptions(verdict, assumed.map(assume.declared)), dependsOnReentry ? [hint] : []);
 }
 
 function whyVacuous(history: History, grants: readonly LeaseRequest[], hasDuration: boolean): string | undefined {

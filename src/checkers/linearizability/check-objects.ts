@@ -48,8 +48,8 @@ export interface ObjectVerdicts {
   readonly violations: readonly ObjectViolation[];
   /** One message per undecided object, saying why its search gave up. */
   readonly undecided: readonly string[];
-  /** Reasons why the polynomial checker couldn't be used, with the number of objects affected by each. */
-  readonly fallbacks: ReadonlyMap<string, number>;
+  /** Reasons why the polynomial checker couldn't be used. */
+  readonly fallbacks: ReadonlySet<string>;
   readonly polynomial: number;
   readonly searched: number;
   readonly steps: number;
@@ -138,7 +138,7 @@ function withoutUnseen(problem: Problem): Problem {
 
 class ObjectChecker {
   readonly violations: ObjectViolation[] = [];
-  readonly fallbacks: Map<string, number> = new Map();
+  readonly fallbacks: Set<string> = new Set();
   /** Steps of all searches so far. */
   steps = 0;
   readonly #orders = new Map<Partition, ArrayLike<number>>();
@@ -175,8 +175,7 @@ class ObjectChecker {
       if (outcome?.kind === 'linearizable') this.#accept(partition, { rows: outcome.order, replay });
       else if (outcome?.kind === 'violation') this.#report(partition, this.#newModel(), outcome, this.#bytes);
       else toSearch.push(partition);
-      if (outcome?.kind === 'inapplicable')
-        this.fallbacks.set(outcome.reason, (this.fallbacks.get(outcome.reason) ?? 0) + 1);
+      if (outcome?.kind === 'inapplicable') this.fallbacks.add(outcome.reason);
     }
     return toSearch;
   }

@@ -92,12 +92,9 @@ export function joinFindings(
   parts: readonly HistoryPart[],
   found: readonly LinearizabilityResult[],
 ): LinearizabilityResult {
-  const fallbacks = new Map<string, number>();
-  for (const findings of found)
-    for (const [reason, count] of findings.fallbacks) fallbacks.set(reason, (fallbacks.get(reason) ?? 0) + count);
   return {
     exercised: addCounts(found.map(({ exercised }) => exercised)),
-    fallbacks,
+    fallbacks: new Set(found.flatMap(({ fallbacks }) => [...fallbacks])),
     canBreak: found.some(({ canBreak }) => canBreak),
     hasEffect: found.some(({ hasEffect }) => hasEffect),
     kinds: found.flatMap(({ kinds }) => kinds),

@@ -32,6 +32,6 @@ export interface LinearizabilityResult extends Evidence {
   readonly warning?: string | undefined;
   /** The reason for each undecided object. */
   readonly undecided: readonly string[];
-  /** Reasons why the polynomial checker couldn't be used, with the number of objects affected by each. */
-  readonly fallbacks: ReadonlyMap<string, number>;
+  /** Reasons why the polynomial checker couldn't be used. */
+  readonly fallbacks: ReadonlySet<string>;
 }

@@ -1,6 +1,8 @@
+import { assume } from '../../history/assumption.ts';
 import type { Invocation } from '../../history/history.ts';
 import { countOf } from '../../history/text/plain-text.ts';
 import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
+import { withAssumptions } from '../core/assumptions.ts';
 import { finalPhaseStart } from '../core/cluster/phases.ts';
 import { Findings } from '../core/findings.ts';
 import type { Verdict } from '../core/verdict.ts';
@@ -65,7 +67,7 @@ function checkNoLostRecord(log: Log): Verdict {
     const reason = `the final polls ended before they reached ${tail} (Jepsen: unseen). Poll for longer to tell lost records from delayed ones`;
     return { verdict: 'unknown', exercised, reason };
   }
-  return verdict.verdict === 'holds' ? { ...verdict, assumed: [`no loss among ${tail}`] } : verdict;
+  return withAssumptions(verdict, [assume.declared(`no loss among ${tail}`)]);
 }
 
 /** Whether, after the last send began, a consumer went to the beginning of one of the partitions and then polled. */

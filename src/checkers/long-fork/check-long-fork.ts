@@ -1,9 +1,11 @@
+import { assume } from '../../history/assumption.ts';
 import { identityOf } from '../../history/canonical.ts';
 import type { History } from '../../history/history.ts';
 import { HistoryError, show } from '../../history/history-error.ts';
 import { type Sentence, sentence } from '../../history/text/sentence.ts';
+import { withAssumptions } from '../core/assumptions.ts';
 import { Findings } from '../core/findings.ts';
-import { type Verdict, withAssumptions } from '../core/verdict.ts';
+import type { Verdict } from '../core/verdict.ts';
 import { citedIndex, describeWrite, introduce } from '../isolation/describe.ts';
 import { parseWorkloadLevel, workloadVerdict, type WorkloadLevels } from '../isolation/level.ts';
 import { describeAborted, describeThinAir } from '../isolation/read-anomalies.ts';
@@ -52,7 +54,10 @@ export function checkLongFork(history: History, level = 'strict-serializable'): 
     return { verdict: 'vacuous', exercised, reason };
   }
   const refuted = findings.has('long-fork') ? LEVELS.forbiddenBy : (['read-committed'] as const);
-  return withAssumptions(workloadVerdict(requested, refuted, anomalies, exercised), transactions.assumed);
+  return withAssumptions(
+    workloadVerdict(requested, refuted, anomalies, exercised),
+    transactions.assumed.map(assume.declared),
+  );
 }
 
 /** The only write of each key, or -1. */

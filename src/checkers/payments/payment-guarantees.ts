@@ -1,3 +1,4 @@
+import { assume } from '../../history/assumption.ts';
 import { identityOf, setOwn } from '../../history/canonical.ts';
 import { effectF } from '../../history/effects.ts';
 import type { Invocation } from '../../history/history.ts';
@@ -8,12 +9,13 @@ import { listText } from '../../history/text/plain-text.ts';
 import { sentence } from '../../history/text/sentence.ts';
 import { type Fields, isFields } from '../../history/text/values.ts';
 import { UsageError } from '../../support/errors.ts';
+import { withAssumptions } from '../core/assumptions.ts';
 import { Findings } from '../core/findings.ts';
 import type { Guarantee } from '../core/guarantee.ts';
 import { checkedOnline, ifViolated, type IncrementalCheck, overriding } from '../core/online/incremental-check.ts';
 import { type CallRules, validated } from '../core/operations/validated.ts';
 import { valueError } from '../core/operations/values.ts';
-import { type Verdict, verdictOf, type Violated, withAssumptions, withHints } from '../core/verdict.ts';
+import { type Verdict, verdictOf, type Violated, withHints } from '../core/verdict.ts';
 import { exactlyOnce } from '../exactly-once/exactly-once.ts';
 import { type ExactlyOnceCheck, NEWS_PER_COMPARISON } from '../exactly-once/exactly-once-check.ts';
 import { idempotentReplies } from '../exactly-once/idempotent-replies.ts';
@@ -236,12 +238,12 @@ class PaymentCheck implements IncrementalCheck {
     const hints = new Set(violations.flatMap((one) => one.hints ?? []));
     if (anomalies.length > 0 && this.#sharesKeys()) hints.add(HINT_ON_KEYS);
     const found = verdictOf(anomalies, exercised, untested);
-    return withAssumptions(withHints(found, [...hints]), [
-      ...[charges, refunds].flatMap((verdict) => (verdict.verdict === 'holds' ? (verdict.assumed ?? []) : [])),
+    const unchecked = [
       ...this.#charges.describeUnchecked('charge'),
       ...this.#refunds.describeUnchecked('refund'),
       ...(this.#ignored.length === 0 ? [] : [`differences in ${listText(this.#ignored)} do not matter`]),
-    ]);
+    ];
+    return withAssumptions(withHints(found, [...hints]), unchecked.map(assume.declared));
   }
 
   #checkLedgers(isPrefix: boolean): Findings {

@@ -1,3 +1,4 @@
+import { assume } from '../../history/assumption.ts';
 import type { History } from '../../history/history.ts';
 import { countOf } from '../../history/text/plain-text.ts';
 import { sentence } from '../../history/text/sentence.ts';
@@ -60,7 +61,11 @@ function check(history: History, atLeastOnce: boolean): Verdict {
   if (verdict.verdict === 'holds' && unread > 0)
     return {
       ...verdict,
-      assumed: [`no loss among ${countOf(unread, 'acknowledged item')} that no consumer was required to receive`],
+      assumed: [
+        assume.declared(
+          `no loss among ${countOf(unread, 'acknowledged item')} that no consumer was required to receive`,
+        ),
+      ],
     };
   const hints = [
     ...(findings.has('failed') ? [HINT_ON_FAIL] : []),

@@ -1,3 +1,4 @@
+import { assume } from '../../history/assumption.ts';
 import { identityOf } from '../../history/canonical.ts';
 import { isErrorAmong } from '../../history/error-names.ts';
 import type { Invocation } from '../../history/history.ts';
@@ -6,6 +7,7 @@ import type { Operation } from '../../history/operation.generated.ts';
 import { countOf } from '../../history/text/plain-text.ts';
 import { cite, sentence, type Sentence } from '../../history/text/sentence.ts';
 import { checkOptions, is } from '../../support/options.ts';
+import { withAssumptions } from '../core/assumptions.ts';
 import { HINT_ON_FAIL } from '../core/describe.ts';
 import { Findings, withEvidence } from '../core/findings.ts';
 import type { Guarantee } from '../core/guarantee.ts';
@@ -243,7 +245,8 @@ class QueueCheck implements IncrementalCheck {
       held > 0 &&
         `no loss among ${countOf(held, 'dequeued item')} without an ack, which a consumer may still hold. To check these items, drain after the redelivery timeout and mark the drain \`final?\``,
     ].filter((text) => text !== false);
-    if (verdict.verdict === 'holds' && assumed.length > 0) return { ...verdict, assumed };
+    if (verdict.verdict === 'holds' && assumed.length > 0)
+      return withAssumptions(verdict, assumed.map(assume.declared));
     const hints = [
       this.#findings.has('aborted') && HINT_ON_FAIL,
       this.#findings.has('duplicated') && HINT_ON_DUPLICATES,

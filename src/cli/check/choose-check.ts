@@ -14,7 +14,7 @@ import { type CheckOptions, parseReadOptions, parseWorkloadOptions } from './che
 
 interface Context extends Pick<
   ReadOptions,
-  'onAssumedTimeUnit' | 'onOtherField' | 'onIncomplete' | 'onOutcomes' | 'outageNanos' | 'live'
+  'onAssumedTimeUnit' | 'onAssumption' | 'onOtherField' | 'onIncomplete' | 'onOutcomes' | 'outageNanos' | 'live'
 > {
   /** Receives the verdict on a large history while its explanation and the other levels are still being computed. */
   readonly onEarlyVerdict?: (text: string) => void;

@@ -5,6 +5,7 @@ import type { Spec } from '../../checkers/linearizability/spec.ts';
 import type { ProgressGuarantee } from '../../checkers/progress/check-progress.ts';
 import type { ProgressOptions } from '../../checkers/progress/fault-windows.ts';
 import { progressOf } from '../../checkers/progress/measure-progress.ts';
+import { assume, type ReaderAssumption } from '../../history/assumption.ts';
 import type { AssumedTimeUnit, TimeUnit } from '../../history/clock.ts';
 import { SAMPLE_RECORDS } from '../../history/input.ts';
 import { OutcomeLog } from '../../history/outcome-log.ts';
@@ -58,11 +59,13 @@ export async function prepareJob(
       );
     if (dependsOnUnit || !isConventional) assumed.add(`times are in ${UNIT_NAMES[unit]}; if not, set --time-unit`);
   };
+  const ofReader = new Map<string, ReaderAssumption>();
   const fields = new Set<string>();
   let outcomes = new OutcomeLog();
   const files = new Map<string, string>();
   const chosen = await chooseCheck(flags, async () => inferred?.catalog ?? load(), {
     onAssumedTimeUnit,
+    onAssumption: (assumption) => ofReader.set(assumption.text, assumption),
     onOtherField: (name) => fields.add(name),
     onIncomplete: (assumption) => assumed.add(assumption),
     onOutcomes: (read) => (outcomes = read),
@@ -82,7 +85,10 @@ export async function prepareJob(
     file,
     files,
     // With --claim, don't list unread fields, since a system's own guarantees may read any field.
-    assumed: () => [...assumed, ...(flags.claim === undefined ? describeAnnotations(fields, claim.guarantees) : [])],
+    assumed() {
+      const annotations = flags.claim === undefined ? describeAnnotations(fields, claim.guarantees) : [];
+      return [...[...assumed, ...annotations].map(assume.declared), ...ofReader.values()];
+    },
     progress: () => progressOf(outcomes, counted),
     outcomes: () => outcomes,
     progressGuarantees: await progressGuarantees(options, counted, claim.guarantees.length === 0),

@@ -1,6 +1,6 @@
 import type { GuaranteeResult } from '../../checkers/core/claims/claim-result.ts';
 import { partialScore, type Score, scoreRuns } from '../../checkers/core/claims/scorecard.ts';
-import { overallVerdict, type VerdictKind } from '../../checkers/core/verdict.ts';
+import { type Assumption, overallVerdict, type VerdictKind } from '../../checkers/core/verdict.ts';
 import type { Spec } from '../../checkers/linearizability/spec.ts';
 import type { SpecName } from '../../checkers/linearizability/specs/catalog.ts';
 import type { Progress } from '../../checkers/progress/measure-progress.ts';
@@ -121,7 +121,7 @@ export interface CheckedHistory {
   /** Default: measured with the declarations of the history and the claim. */
   readonly progress?: Progress;
   /** Assumptions about the file, such as that a gap in its indices hides no operation. */
-  readonly assumed?: readonly string[];
+  readonly assumed?: readonly Pick<Assumption, 'kind' | 'text'>[];
   /** The steps of its diagram. Default: from the history. */
   readonly sequence?: StepSequence | undefined;
   /** The command that reproduces the verdicts. */

@@ -9,6 +9,7 @@ import { checkConvergence, convergence, type ConvergenceOptions } from '../../ch
 import { describeDifference } from '../../checkers/convergence/copies.ts';
 import { checkTraces } from '../../checkers/convergence/traces.ts';
 import { TIMESTAMPS } from '../../checkers/convergence/write-order.ts';
+import { withAssumptions } from '../../checkers/core/assumptions.ts';
 import type { Guarantee } from '../../checkers/core/guarantee.ts';
 import {
   entry,
@@ -23,7 +24,8 @@ import { isEmpty } from '../../checkers/core/operations/signatures.ts';
 import { validated } from '../../checkers/core/operations/validated.ts';
 import { microsOf } from '../../checkers/core/operations/values.ts';
 import { required, withSecondary } from '../../checkers/core/untested.ts';
-import { type Verdict, withAssumptions, withHints } from '../../checkers/core/verdict.ts';
+import { type Verdict, withHints } from '../../checkers/core/verdict.ts';
+import { assume } from '../../history/assumption.ts';
 import { canonicalText, compareCanonically, identityOf, isPlainObject } from '../../history/canonical.ts';
 import type { History } from '../../history/history.ts';
 import { HistoryError, show } from '../../history/history-error.ts';
@@ -217,7 +219,7 @@ function checkAgreement(history: History, settings: ConvergenceOptions, isCache:
   const others = updates.filter((f) => f !== 'write');
   return withAssumptions(
     withHints(verdict, hints),
-    others.length === 0 ? [] : [`these operations are updates: ${others.join(', ')}`],
+    others.length === 0 ? [] : [assume.declared(`these operations are updates: ${others.join(', ')}`)],
   );
 }
 
@@ -259,8 +261,8 @@ function valueGuarantees({ conflicts: stated, unordered, ...options }: Convergen
         const reason = `Under ${stricter}: ${other.anomalies[0].message} State the store's rule with --conflicts (\`conflicts\`): ${SET_RULES.join(', ')}`;
         return { verdict: 'unknown', exercised: verdict.exercised, reason };
       }
-      const guess = `the rule for conflicts is ${conflicts}. State another with --conflicts (\`conflicts\`), or "unknown" if the updates mean something else`;
-      if (isFitting || verdict.verdict !== 'violated') return withAssumptions(verdict, [guess]);
+      const implied = `the rule for conflicts is ${conflicts}. State another with --conflicts (\`conflicts\`), or "unknown" if the updates mean something else`;
+      if (isFitting || verdict.verdict !== 'violated') return withAssumptions(verdict, [assume.declared(implied)]);
     }
     const { transactions, updates } = history.view(classify);
     const operations = withTransactions(

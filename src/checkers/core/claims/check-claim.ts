@@ -1,3 +1,4 @@
+import { assume } from '../../../history/assumption.ts';
 import { declarationsOf } from '../../../history/declarations.ts';
 import { History } from '../../../history/history.ts';
 import { HistoryError, show } from '../../../history/history-error.ts';
@@ -5,7 +6,9 @@ import { isLivelock, isStuckEvent } from '../../../history/observations.ts';
 import type { Operation } from '../../../history/operation.generated.ts';
 import { attempt } from '../../../support/attempt.ts';
 import { partitionPoint } from '../../../support/binary-search.ts';
+import { InvalidTestError } from '../../../support/errors.ts';
 import { IMPLICIT_LIVENESS } from '../../recovery/liveness.ts';
+import { withAssumptions } from '../assumptions.ts';
 import type { Guarantee } from '../guarantee.ts';
 import { INVARIANTS, isBrokenInvariant, NO_LIVELOCK } from '../implicit-guarantees.ts';
 import { checkIncomplete, orUnknown } from '../incomplete.ts';
@@ -122,12 +125,23 @@ export function declared(
   return new History(entries, { hasRealTime, approximateTime: true });
 }
 
-/** The result of a guarantee in a claim's report. */
+/** The result of a guarantee in a claim's report. Files, runs and online checks all pass through here. */
 export function guaranteeResultOf(
   { name, evidence, parameters, isRequired }: Guarantee,
   verdict: Verdict,
 ): GuaranteeResult {
-  return { name, evidence, ...(parameters && { parameters }), ...(isRequired && { isRequired }), verdict };
+  const proven = withAssumptions(requireTypedAssumptions(name, verdict), []);
+  return { name, evidence, ...(parameters && { parameters }), ...(isRequired && { isRequired }), verdict: proven };
+}
+
+/** @throws InvalidTestError if a check, possibly a user's, has described an assumption without saying what kind it is */
+function requireTypedAssumptions(name: string, verdict: Verdict): Verdict {
+  const assumed: readonly unknown[] = ('assumed' in verdict && verdict.assumed) || [];
+  const untyped = assumed.find((one) => !Object.hasOwn(assume, Reflect.get(Object(one), 'kind') as string));
+  if (untyped === undefined) return verdict;
+  throw new InvalidTestError(
+    `the checker for guarantee ${name} assumed ${show(untyped)}; expected the result of assume.declared(), assume.guessed() or assume.unconfirmed().`,
+  );
 }
 
 /**

@@ -115,13 +115,13 @@ export function checkedOnline(
 export function overriding(
   check: IncrementalCheck,
   methods: Pick<IncrementalCheck, 'invoke'> & Partial<IncrementalCheck>,
-  annotate = <V extends Verdict>(verdict: V): V => verdict,
+  annotate = (verdict: Verdict): Verdict => verdict,
 ): IncrementalCheck {
   return {
     observe: (entry) => check.observe?.(entry),
     violation(isThorough) {
       const verdict = check.violation(isThorough);
-      return verdict && annotate(verdict);
+      return verdict && ifViolated(annotate(verdict));
     },
     end: (hasFinalMarks) => annotate(check.end(hasFinalMarks)),
     forget: (before) => check.forget?.(before),

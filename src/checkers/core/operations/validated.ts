@@ -1,8 +1,10 @@
+import { assume } from '../../../history/assumption.ts';
 import type { Invocation } from '../../../history/history.ts';
 import { HistoryError, show } from '../../../history/history-error.ts';
+import { withAssumptions } from '../assumptions.ts';
 import type { Guarantee } from '../guarantee.ts';
 import { type IncrementalCheck, overriding } from '../online/incremental-check.ts';
-import { type Verdict, withAssumptions } from '../verdict.ts';
+import type { Verdict } from '../verdict.ts';
 import { reportingMalformedResults } from './malformed-results.ts';
 import {
   describeUncheckedResult,
@@ -87,8 +89,8 @@ class Validator {
     for (const call of this.#open.values()) if (call !== undefined) this.#complete(call);
   }
 
-  annotate<V extends Verdict>(verdict: V): V {
-    return withAssumptions(verdict, [...this.#unchecked].sort().map(describeUncheckedResult));
+  annotate(verdict: Verdict): Verdict {
+    return withAssumptions(verdict, [...this.#unchecked].sort().map(describeUncheckedResult).map(assume.declared));
   }
 
   #complete(call: Invocation): void {

@@ -142,7 +142,7 @@ class LinearizabilityCheck implements IncrementalCheck {
       otherErrors: [...this.#otherErrors],
       unchecked: [...this.#uncheckedResults],
     };
-    const none = { orders: [], violations: [], hints: [], fallbacks: new Map<string, number>() };
+    const none = { orders: [], violations: [], hints: [], fallbacks: new Set<string>() };
     const verdict = verdictOn(
       { exercised: this.#exercised(), undecided, ...evidence, ...names, ...none },
       this.#rules.options,

@@ -98,8 +98,8 @@ function Remark({ guarantee, view }: { readonly guarantee: GuaranteeResult; read
   if (verdict.verdict === 'holds')
     return (
       <>
-        {verdict.assumed?.map((assumption) => (
-          <p key={assumption}>Assumed: {assumption}.</p>
+        {verdict.assumed?.map(({ text }) => (
+          <p key={text}>Assumed: {text}.</p>
         ))}
         {verdict.warnings?.map(({ message, parts }) => (
           <p key={message}>

@@ -75,9 +75,9 @@ export function historyContent(checked: CheckedHistory): PageContent {
     <HistoryHeader checked={checked} view={view} />,
     <>
       <HistorySummary checked={checked} view={view} />
-      {checked.assumed?.map((assumption) => (
-        <p key={assumption} class="quiet">
-          Assumed: {assumption}.
+      {checked.assumed?.map(({ text }) => (
+        <p key={text} class="quiet">
+          Assumed: {text}.
         </p>
       ))}
       {view.witness === undefined && <Verdicts view={view} />}

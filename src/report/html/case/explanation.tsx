@@ -18,7 +18,7 @@ export function ArgumentSection({ view }: { readonly view: CaseView }): VNode | 
   if (witness === undefined) return null;
   const { anomaly, verdict } = witness;
   const { cycle, steps = [] } = anomaly;
-  const { assumed = [] } = verdict;
+  const assumed = verdict.assumed?.map(({ text }) => text) ?? [];
   if (cycle === undefined && steps.length + assumed.length === 0) return null;
   return (
     <Section id="explanation" title="Why this is wrong">

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Assumption } from '../../../../src/checkers/isolation/assumptions.ts';
+import type { VersionAssumption } from '../../../../src/checkers/isolation/assumptions.ts';
 import { checkIsolation } from '../../../../src/checkers/isolation/check-isolation.ts';
 import type { IsolationLevel } from '../../../../src/checkers/isolation/level.ts';
 import { History } from '../../../../src/history/history.ts';
@@ -26,14 +26,14 @@ const lists: readonly [
   ['ax0 | rx0ax1 | rx0ax2', 'sequence', 'strict-serializable', ['lost-update', 'G2-item']],
 ];
 
-const registers: readonly [text: string, assume: readonly Assumption[], kinds: readonly string[]][] = [
+const registers: readonly [text: string, assume: readonly VersionAssumption[], kinds: readonly string[]][] = [
   ['wx0 | rx0wx1 | rx1ry_', [], []],
   ['rx1wx2 | rx2wx1', [], ['G1c']],
   ['ok:0:wx1wy2 | ok:1:wx2wy1 | ok:0:rx2 | ok:1:ry2', ['sequential-keys'], ['G0']],
   ['wy1 | ry1wx1wy2 | rx1ry1', ['writes-follow-reads'], ['G-single']],
 ];
 
-function kindsOf(history: History, level: IsolationLevel, assume?: readonly Assumption[]): readonly string[] {
+function kindsOf(history: History, level: IsolationLevel, assume?: readonly VersionAssumption[]): readonly string[] {
   const verdict = checkIsolation(
     history,
     assume === undefined ? { level, workload: 'list-append' } : { level, workload: 'rw-register', assume },

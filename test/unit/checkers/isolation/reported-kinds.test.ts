@@ -1,12 +1,16 @@
 import { describe, expect, it } from 'vitest';
-import type { Assumption } from '../../../../src/checkers/isolation/assumptions.ts';
+import type { VersionAssumption } from '../../../../src/checkers/isolation/assumptions.ts';
 import { checkIsolation } from '../../../../src/checkers/isolation/check-isolation.ts';
 import type { IsolationLevel } from '../../../../src/checkers/isolation/level.ts';
 import type { History } from '../../../../src/history/history.ts';
 import { shorthand } from '../../../helpers/isolation/shorthand.ts';
 import { timeline, type Step } from '../../../helpers/timeline.ts';
 
-function kindsOf(history: History, level: IsolationLevel, assume: readonly Assumption[] = []): readonly string[] {
+function kindsOf(
+  history: History,
+  level: IsolationLevel,
+  assume: readonly VersionAssumption[] = [],
+): readonly string[] {
   const verdict = checkIsolation(history, { level, workload: 'rw-register', assume });
   return verdict.verdict === 'violated' ? [...new Set(verdict.anomalies.map(({ kind }) => kind))] : [];
 }

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Anomaly, Verdict } from '../../../../src/checkers/core/verdict.ts';
-import type { Assumption } from '../../../../src/checkers/isolation/assumptions.ts';
+import type { VersionAssumption } from '../../../../src/checkers/isolation/assumptions.ts';
 import { checkIsolation } from '../../../../src/checkers/isolation/check-isolation.ts';
 import type { IsolationLevel } from '../../../../src/checkers/isolation/level.ts';
 import { shorthand } from '../../../helpers/isolation/shorthand.ts';
@@ -8,7 +8,7 @@ import { shorthand } from '../../../helpers/isolation/shorthand.ts';
 interface Question {
   readonly level?: IsolationLevel;
   readonly timing?: 'overlap' | 'sequence';
-  readonly assume?: readonly Assumption[];
+  readonly assume?: readonly VersionAssumption[];
 }
 
 function check(
@@ -98,7 +98,11 @@ describe('assumptions about registers', () => {
     const verdict = check('wx1 | rx1', { assume: ['linearizable-keys', { versions: new Map() }] });
     expect(verdict).toMatchObject({
       verdict: 'holds',
-      assumed: ['initial-state', 'linearizable-keys', 'given versions'],
+      assumed: [
+        { kind: 'declared', text: 'initial-state' },
+        { kind: 'declared', text: 'linearizable-keys' },
+        { kind: 'declared', text: 'given versions' },
+      ],
     });
   });
 
@@ -138,7 +142,7 @@ describe('assumptions about registers', () => {
   });
 
   it('an unknown one is rejected', () => {
-    expect(() => check('wx1', { assume: ['monotonic-keys' as Assumption] })).toThrow(
+    expect(() => check('wx1', { assume: ['monotonic-keys' as VersionAssumption] })).toThrow(
       'unknown assumption "monotonic-keys"',
     );
   });

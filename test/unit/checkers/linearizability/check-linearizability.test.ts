@@ -161,7 +161,7 @@ describe('checkLinearizability', () => {
     expect(checkLinearizability(history, { spec: 'register', fs: ['read', 'write'] })).toMatchObject({
       verdict: 'holds',
       exercised: { operations: 2 },
-      assumed: ['the excluded operation burn changed nothing'],
+      assumed: [{ kind: 'declared', text: 'the excluded operation burn changed nothing' }],
     });
   });
 
@@ -179,12 +179,12 @@ describe('checkLinearizability', () => {
     expect(checkLinearizability(alone, { spec: 'register' }).verdict).toBe('holds');
   });
 
-  test('reports why the polynomial checker did not apply', () => {
+  test('says why the polynomial checker did not apply, if the search gives up', () => {
     const twice = historyOf('0 invoke write 1', '0 ok write 1', '0 invoke write 1', '0 ok write 1', ...readOne);
-    expect(checkLinearizability(twice, { spec: 'register' })).toMatchObject({
-      verdict: 'holds',
+    expect(checkLinearizability(twice, { spec: 'register', stepBudget: 1 })).toMatchObject({
+      verdict: 'unknown',
       exercised: { polynomialKeys: 0, searchedKeys: 1 },
-      assumed: ['value 1 is written twice (1 of 1 objects searched)'],
+      reason: expect.stringContaining('A search was needed because value 1 is written twice'),
     });
   });
 
@@ -194,7 +194,7 @@ describe('checkLinearizability', () => {
     expect(verdict.verdict).toBe('unknown');
     if (verdict.verdict !== 'unknown') throw new Error(verdict.verdict);
     expect(verdict.reason).toMatch(
-      /^the budget of 50 steps was exhausted; (verified up to the return of operation \d+|nothing was verified), with a frontier of \d+ configurations\. Raise --steps \(`stepBudget`\), or record a history with unique values or fewer concurrent clients per key$/,
+      /^the budget of 50 steps was exhausted; (verified up to the return of operation \d+|nothing was verified), with a frontier of \d+ configurations\. Raise --steps \(`stepBudget`\), or record a history with unique values or fewer concurrent clients per key\. A search was needed because /,
     );
   });
 

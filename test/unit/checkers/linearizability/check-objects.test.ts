@@ -48,12 +48,11 @@ describe('without explanation', () => {
   });
 });
 
-test('reports how many objects were searched, and why', () => {
+test('reports how many objects were searched', () => {
   const twice = ['x', 'y'].flatMap((key) => [...wrote(key, 1), ...wrote(key, 1)]);
   expect(checkLinearizability(historyOf(...twice, ...wrote('z', 1), ...read('z', 1)), options)).toMatchObject({
     verdict: 'holds',
     exercised: { polynomialKeys: 1, searchedKeys: 2 },
-    assumed: ['value 1 is written twice (2 of 3 objects searched)'],
   });
 });
 

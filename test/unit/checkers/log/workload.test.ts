@@ -93,7 +93,7 @@ describe('acknowledged records after the last polled offset', () => {
     expect(readFirst(three())).toMatchObject({
       verdict: 'holds',
       exercised: { checked: 1, neverPolled: 2 },
-      assumed: ['no loss among 2 acknowledged records that no consumer ever polled'],
+      assumed: [{ kind: 'declared', text: 'no loss among 2 acknowledged records that no consumer ever polled' }],
     });
   });
 

@@ -151,8 +151,8 @@ test('an ignored field that no payment has is refused in a log, and leaves a sea
 test('the verdict names the fields that it could not compare', () => {
   const text = [RETRIED, charge({ currency: 'jpy' }), list(OTHER, { id: 1, ccy: 'usd' })].join('; ');
   expect(verdictsOn(payments(), text)[0]).toHaveProperty('assumed', [
-    'each charge has the requested currency, which no list shows',
-    'a listed charge may have any ccy, which no request has',
+    { kind: 'declared', text: 'each charge has the requested currency, which no list shows' },
+    { kind: 'declared', text: 'a listed charge may have any ccy, which no request has' },
   ]);
 });
 
@@ -306,6 +306,9 @@ test('an ignored field may differ, and the verdict says so', () => {
   const text = [charge({ trace: 1 }), charge({ trace: 2 }), list({ trace: 3 })].join('; ');
   expect(summaryOf(verdictsOn(payments(), text))).toBe('altered mismatch-accepted');
   const verdicts = verdictsOn(payments({ ignoreFields: ['trace'] }), text);
-  expect(verdicts).toMatchObject([{ assumed: ['differences in trace do not matter'] }, { verdict: 'holds' }]);
+  expect(verdicts).toMatchObject([
+    { assumed: [{ kind: 'declared', text: 'differences in trace do not matter' }] },
+    { verdict: 'holds' },
+  ]);
   expect(() => payments({ ignoreFields: ['amount'] })).toThrow('cannot be ignored');
 });

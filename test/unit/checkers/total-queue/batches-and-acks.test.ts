@@ -55,7 +55,10 @@ describe('acknowledgements', () => {
 
   test('an item that a consumer may still hold is named as unchecked', () => {
     expect(verdictsOn(redelivering, `${HELD}; 2 drain null []`)).toMatchObject([
-      { verdict: 'holds', assumed: [expect.stringContaining('1 dequeued item without an ack')] },
+      {
+        verdict: 'holds',
+        assumed: [{ kind: 'declared', text: expect.stringContaining('1 dequeued item without an ack') }],
+      },
     ]);
   });
 

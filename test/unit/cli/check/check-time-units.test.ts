@@ -97,7 +97,7 @@ test("the unit is printed unless the times look like Jepsen's", async () => {
   };
   expect(await assumed((step) => 2e9 + step * 1e5)).toBeUndefined();
   for (const timeOf of [(step: number) => step * 5, (step: number) => 5e12 + step * 1e5])
-    expect(await assumed(timeOf)).toEqual(['times are in nanoseconds; if not, set --time-unit']);
+    expect(await assumed(timeOf)).toMatchObject([{ text: 'times are in nanoseconds; if not, set --time-unit' }]);
 });
 
 test.each([

@@ -1,0 +1,82 @@
+import { describe, expect, test } from 'vitest';
+import { resultOfCheck, underGuesses } from '../../../../src/actions/check/check.ts';
+import { withAssumptions } from '../../../../src/checkers/core/assumptions.ts';
+import { checkGuarantees } from '../../../../src/checkers/core/claims/check-claim.ts';
+import { verdictOf } from '../../../../src/checkers/core/verdict.ts';
+import { prepareJob } from '../../../../src/cli/check/prepare-job.ts';
+import { assume } from '../../../../src/history/assumption.ts';
+import { historyFrom } from '../../../../src/history/read.ts';
+import { sentence } from '../../../../src/history/text/sentence.ts';
+import { calls } from '../../../helpers/calls.ts';
+
+const VERDICTS = {
+  holds: verdictOf([], { reads: 1 }),
+  violated: verdictOf([{ kind: 'lost', ...sentence`1 is missing.` }], { reads: 1 }),
+  vacuous: verdictOf([], { reads: 0 }, 'no read'),
+};
+const guess = (otherwise) => assume.guessed('the read is final', 'Mark it', otherwise);
+const UNREAD = assume.unconfirmed('no read followed 1', 'Read it');
+
+test.each([
+  ['holds', assume.declared('x'), 'holds'],
+  ['violated', assume.declared('x'), 'violated'],
+  ['holds', guess('holds'), 'holds'],
+  ['holds', guess('violated'), 'unknown'],
+  ['holds', guess('unknown'), 'unknown'],
+  ['violated', guess('violated'), 'violated'],
+  ['violated', guess('holds'), 'unknown'],
+  ['violated', guess('vacuous'), 'unknown'],
+  ['vacuous', guess('vacuous'), 'vacuous'],
+  ['vacuous', guess('violated'), 'unknown'],
+  ['holds', UNREAD, 'vacuous'],
+  ['violated', UNREAD, 'violated'],
+])('%s assuming %j is %s, however often the rule is applied', (kind, assumption, expected) => {
+  const verdict = withAssumptions(VERDICTS[kind], [assumption]);
+  expect(verdict.verdict).toBe(expected);
+  expect(withAssumptions(verdict, [])).toEqual(verdict);
+});
+
+test('the reason has the line that decides the verdict', () => {
+  expect(withAssumptions(VERDICTS.violated, [guess('holds')])).toHaveProperty(
+    'reason',
+    '1 is missing. That is a violation only if the read is final. Mark it',
+  );
+  expect(withAssumptions(VERDICTS.holds, [UNREAD])).toHaveProperty('reason', 'no read followed 1. Read it');
+});
+
+describe('a checker that lists its assumptions itself', () => {
+  const check = (assumed) => {
+    const guarantee = { name: 'own', anomalies: {}, check: () => ({ ...VERDICTS.holds, assumed }) };
+    return checkGuarantees(historyFrom(calls('read')), { guarantees: [guarantee] })[0].verdict.verdict;
+  };
+
+  test('is subject to the same rule', () => {
+    expect([check([UNREAD]), check([guess('violated')])]).toEqual(['vacuous', 'unknown']);
+  });
+
+  test('cannot use free text', () => {
+    expect(() => check(['nothing was lost'])).toThrow('guarantee own assumed "nothing was lost"; expected');
+  });
+});
+
+describe("a reader's guess", () => {
+  const fresh = historyFrom(calls('write 1', 'read → 1'));
+  const stale = historyFrom(calls('write 1', 'write 2', 'read → 1'));
+
+  test.each([
+    ['leaves a pass that the other reading shares', fresh, () => fresh, 'holds'],
+    ['leaves a violation that the other reading shares', stale, () => stale, 'violated'],
+    ['does not decide a pass', fresh, () => stale, 'unknown'],
+    ['does not decide a violation', stale, () => fresh, 'unknown'],
+    ['decides nothing if the other reading is not known', fresh, undefined, 'unknown'],
+    ['decides nothing if the other reading is invalid', fresh, () => historyFrom(calls('burn 1')), 'unknown'],
+  ])('%s', async (_, history, otherwise, expected) => {
+    const job = await prepareJob('history.csv', { spec: 'register' }, () => undefined);
+    job.read.onAssumption(assume.guessed('the file is in time order', 'Add --sort', otherwise));
+    const findings = underGuesses(job, history, checkGuarantees(history, job.claim));
+    expect(resultOfCheck(job, findings)).toMatchObject({
+      verdict: expected,
+      assumed: [{ kind: 'guessed', text: 'the file is in time order' }],
+    });
+  });
+});
