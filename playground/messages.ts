@@ -12,7 +12,22 @@ export type Job =
 
 export type HistoryOptions = Pick<
   CheckOptions,
-  'spec' | 'isolation' | 'workload' | 'claim' | 'independent' | 'initial' | 'maxStaleness' | 'ttl' | 'map' | 'rename'
+  | 'spec'
+  | 'isolation'
+  | 'workload'
+  | 'claim'
+  | 'independent'
+  | 'initial'
+  | 'maxStaleness'
+  | 'ttl'
+  | 'map'
+  | 'rename'
+  | 'ignoreField'
+  | 'encoding'
+  | 'dateOrder'
+  | 'timeUnit'
+  | 'sort'
+  | 'fileOrder'
 >;
 
 export type WorkerMessage =

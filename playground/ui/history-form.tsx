@@ -17,6 +17,9 @@ interface Props {
 /** The options that select a check. A workload may also have an isolation level, so it comes first. */
 const SELECTORS = ['workload', 'spec', 'isolation', 'claim'] as const;
 
+/** The options that say how to read the file, and so outlast a change of the check. */
+const READING = ['map', 'rename', 'ignoreField', 'encoding', 'dateOrder', 'timeUnit', 'sort', 'fileOrder'];
+
 /** Selects a file and its check. Each change starts the check. */
 export function HistoryForm({ choices, choice, onChange }: Props): VNode {
   const { file, options } = choice;
@@ -30,20 +33,20 @@ export function HistoryForm({ choices, choice, onChange }: Props): VNode {
 
   const select = (value: string): void => {
     const [kind = '', name] = value.split(':');
-    const { map, rename } = options;
-    onChange({ ...choice, options: { [kind]: name, ...(map && { map }), ...(rename && { rename }) } });
+    const reading = Object.entries(options).filter(([option]) => READING.includes(option));
+    onChange({ ...choice, options: { [kind]: name, ...Object.fromEntries(reading) } });
   };
   const set = (name: keyof HistoryOptions, value: string | boolean | readonly string[]): void => {
     const { [name]: _, ...others } = options;
     onChange({ ...choice, options: value === '' || value === false ? others : { ...others, [name]: value } });
   };
   const textField = (
-    name: 'initial' | 'maxStaleness' | 'ttl',
+    name: 'initial' | 'maxStaleness' | 'ttl' | 'encoding' | 'dateOrder' | 'timeUnit',
     label: string,
     placeholder: string,
     option: string = name,
   ): VNode | false =>
-    accepted.includes(option) && (
+    (accepted.includes(option) || READING.includes(option)) && (
       <label class="field">
         {label}
         <input
@@ -54,7 +57,7 @@ export function HistoryForm({ choices, choice, onChange }: Props): VNode {
         />
       </label>
     );
-  const pairsField = (name: 'map' | 'rename', label: string, placeholder: string): VNode => (
+  const pairsField = (name: 'map' | 'rename' | 'ignoreField', label: string, placeholder: string): VNode => (
     <label class="field">
       {label}
       <input
@@ -65,6 +68,10 @@ export function HistoryForm({ choices, choice, onChange }: Props): VNode {
       />
     </label>
   );
+  const setOrder = (order: string): void => {
+    const { sort: _, fileOrder: __, ...others } = options;
+    onChange({ ...choice, options: order === '' ? others : { ...others, [order]: true } });
+  };
   const open = (input: HTMLInputElement): void => {
     const chosen = input.files?.[0];
     if (chosen !== undefined) onChange({ ...choice, file: chosen });
@@ -117,6 +124,18 @@ export function HistoryForm({ choices, choice, onChange }: Props): VNode {
       )}
       {pairsField('map', 'Names of fields or columns', 'start=call,end=return,op=f')}
       {pairsField('rename', 'Names of operations', 'put=write,get=read')}
+      <details>
+        <summary>More on reading the file</summary>
+        {pairsField('ignoreField', 'Columns to ignore', 'region,comment')}
+        <Select label="Order" value={options.sort ? 'sort' : options.fileOrder ? 'fileOrder' : ''} onChange={setOrder}>
+          <option value="">not declared</option>
+          <option value="sort">by the times</option>
+          <option value="fileOrder">as in the file</option>
+        </Select>
+        {textField('timeUnit', 'Unit of time', 'ns, us, ms, s or d')}
+        {textField('dateOrder', 'Order in dates', 'dmy or mdy')}
+        {textField('encoding', 'Encoding', 'utf-8')}
+      </details>
       <h2>Examples</h2>
       <ul class="examples">
         {EXAMPLE_HISTORIES.map(({ title, name, text, options }) => (

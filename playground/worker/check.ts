@@ -1,17 +1,17 @@
-import { checkedHistory, resultOfCheck, underGuesses } from '../../src/actions/check/check.ts';
+import { checkedHistory, hasGuesses, resultOfCheck, underGuesses } from '../../src/actions/check/check.ts';
 import { formatResult } from '../../src/actions/check/findings-text.ts';
 import { checkGuarantees } from '../../src/checkers/core/claims/check-claim.ts';
 import { labelFindings, labelSource } from '../../src/checkers/core/claims/labels.ts';
+import { adviseOn, checkCommand } from '../../src/cli/check/advise.ts';
+import type { CheckOptions } from '../../src/cli/check/check-options.ts';
 import { prepareJob } from '../../src/cli/check/prepare-job.ts';
 import type { System } from '../../src/definition/systems/system.ts';
 import { History } from '../../src/history/history.ts';
-import { HistoryError, locate } from '../../src/history/history-error.ts';
+import { HistoryError } from '../../src/history/history-error.ts';
 import { inputOf, openChunks, visitOperations } from '../../src/history/input.ts';
 import type { Operation } from '../../src/history/operation.generated.ts';
-import { countOf, flagOf } from '../../src/history/text/plain-text.ts';
-import { commandLine } from '../../src/report/command-line.ts';
+import { countOf } from '../../src/history/text/plain-text.ts';
 import { historyContent } from '../../src/report/html/case/case-page.tsx';
-import { shellWord } from '../../src/support/shell-words.ts';
 import type { HistoryOptions, JobProgress, Outcome } from '../messages.ts';
 import { htmlOf } from './page.ts';
 import { chunksOf } from './read-file.ts';
@@ -28,11 +28,13 @@ export async function checkFile(
   report: (progress: JobProgress) => void,
 ): Promise<Outcome> {
   const catalog = { systems, defaults: [], variants: new Map(), modules: [] };
-  const check = await prepareJob(file.name, options, () => Promise.resolve(catalog));
+  const prepare = (flags: CheckOptions) => prepareJob(file.name, flags, () => Promise.resolve(catalog));
+  const open = (encoding: string | undefined) => openChunks(chunksOf(file, report), encoding);
+  const check = await prepare(options);
   const operations: Operation[] = [];
   const lines: number[] = [];
   try {
-    const input = await inputOf(await openChunks(chunksOf(file, report)), check.read);
+    const input = await inputOf(await open(check.read.encoding), check.read);
     // The line scanner needs Node's Buffer, so a browser parses every line.
     const { hasRealTime } = await visitOperations({ ...input, lines: undefined }, check.read, (one, line) => {
       operations.push(one);
@@ -45,28 +47,23 @@ export async function checkFile(
     const result = resultOfCheck(check, guarantees);
     const { verdict } = result;
     report({ text: `Verdict: ${verdict}. Drawing the page` });
-    const command = commandLine({}, ['check', shellWord(file.name), ...flagsOf(options)]);
+    const advice =
+      verdict === 'unknown' && hasGuesses(check) ? await adviseOn({ open, prepare }, options, undefined) : [];
+    const command = checkCommand(file.name, options);
     return {
       verdict,
       guarantees: guarantees.map((one) => ({ name: one.name, verdict: one.verdict.verdict })),
       operations: history.invocations.length,
       notes: [],
-      output: formatResult(result),
+      output: formatResult(result) + advice.map((line) => `${line}\n`).join(''),
       html: await htmlOf(historyContent({ ...checkedHistory(check, history, guarantees), command })),
       name: file.name,
     };
   } catch (error) {
-    const line = error instanceof HistoryError ? lines[error.place.operation ?? -1] : undefined;
-    throw locate(error, { file: file.name, ...(line !== undefined && { line }) });
+    if (!(error instanceof HistoryError)) throw error;
+    const line = lines[error.place.operation ?? -1];
+    const advice = await adviseOn({ open, prepare }, options, error);
+    const place = { file: file.name, ...(line !== undefined && { line }), ...error.place };
+    throw new HistoryError([error.problem, ...advice].join('\n'), place);
   }
-}
-
-function flagsOf(options: HistoryOptions): readonly string[] {
-  return Object.entries(options).flatMap(([name, value]) => {
-    const flag = flagOf(name);
-    if (typeof value === 'boolean') return value ? flag : [];
-    if (typeof value !== 'string') return value.map((one) => `${flag} ${shellWord(one)}`);
-    // `shellWord` would take a negative number for a path.
-    return /^-[\d.]+$/.test(value) ? `${flag}=${value}` : `${flag} ${shellWord(value)}`;
-  });
 }

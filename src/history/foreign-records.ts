@@ -1,14 +1,19 @@
-import { compareCanonically, isPlainObject } from './canonical.ts';
+import { isPlainObject } from './canonical.ts';
 import { type Instant, isNearStart, nanosBetween, TimeParser, type TimeUnit } from './clock.ts';
 import { errorName, errorNames } from './error-names.ts';
 import { isEtcdOperation } from './etcd/requests.ts';
 import { EtcdTransactions } from './etcd/transactions.ts';
-import type { RecordSink } from './format.ts';
+import type { RecordSink, TableOptions } from './format.ts';
 import { HistoryError, locate, show } from './history-error.ts';
 import { mayBeNote } from './notes.ts';
-import { PAYMENT_FIELDS } from './payment-names.ts';
-import { type ForeignNames, PaymentRenamer, renameFields, UnusedNames } from './rename-fields.ts';
+import { isTransaction } from './operation.ts';
+import { isUnanswered, type OutcomeField, outcomeFieldNamed, outcomeIn } from './outcome-words.ts';
+import { LIST_OF, PAYMENT_FIELDS } from './payment-names.ts';
+import { StoredCharges } from './stored-charges.ts';
+import { FIELDS, type ForeignNames, PaymentRenamer, renameFields, UnusedNames } from './rename-fields.ts';
 import type { Fields } from './text/values.ts';
+import { orderEvents, type TimedEvent } from './time-order.ts';
+import { UnreadFields } from './unread-fields.ts';
 
 /** Porcupine can't represent pending calls, so its users give them a huge return time instead. */
 const NEVER = 2n ** 62n;
@@ -40,12 +45,13 @@ const NO_ERROR: readonly unknown[] = [undefined, null, '', 'OK'];
 const DEFINITE_ERRORS: readonly unknown[] = ['ErrVersion', 'ErrNoKey'];
 
 /** How to convert the records of a file. */
-export interface Conversion {
-  /** Maps the file's field, type and operation names to Jepsen's. */
-  readonly names?: ForeignNames;
+export interface Conversion extends TableOptions {
   /** The unit of numeric times. Default: inferred from the first times of the file. */
   readonly timeUnit?: TimeUnit;
-  /** Sorts the operations by time, as several concatenated logs require. Default: false. */
+  /**
+   * True sorts the operations by time, as several concatenated logs require. False declares that they happened in the
+   * order of the file, whatever their times say. By default, that order is a guess.
+   */
   readonly sorted?: boolean;
   /**
    * Lets one client's operations overlap or have equal times. Only for checks that depend on real time alone, with
@@ -56,19 +62,6 @@ export interface Conversion {
   readonly definiteErrors?: readonly string[];
 }
 
-/** An invocation or a completion whose place in the history follows from its time. */
-interface TimedEvent {
-  readonly record: Fields;
-  readonly line: number;
-  readonly at: Instant;
-  /** Set if the value is a result, which a logger may have wrapped as `{ value: 3 }`. */
-  readonly mayBeWrapped?: true;
-}
-
-interface PairedEvent extends TimedEvent {
-  readonly invocation: TimedEvent | undefined;
-}
-
 /**
  * Converts records of other formats to Jepsen's. Replaces names, converts times to nanoseconds since the first one,
  * splits records that contain call and return, and adds invocations to files that have only completions. Passes all
@@ -77,13 +70,18 @@ interface PairedEvent extends TimedEvent {
 export class ForeignRecords {
   /**
    * False for a file with only completions: it records the order of each client's operations, but no order between
-   * clients.
+   * clients, unless `sorted` is false.
    */
   hasRealTime = true;
+  readonly unread: UnreadFields = new UnreadFields();
+  readonly charges: StoredCharges = new StoredCharges();
+  /** See `inTimeOrder`. */
+  readonly early: Map<number, number> = new Map();
+  readonly #options: Conversion;
   readonly #sink: RecordSink;
   readonly #names: ForeignNames;
   readonly #payments: PaymentRenamer;
-  readonly #sorted: boolean;
+  #sorted: boolean;
   readonly #definiteErrors: readonly string[];
   readonly #isClientIrrelevant: boolean;
   /** The name of each client's last invoked operation, used when a completion omits it. */
@@ -91,26 +89,34 @@ export class ForeignRecords {
   readonly #etcd = new EtcdTransactions();
   readonly #times: TimeParser;
   readonly #unused: UnusedNames;
+  /** What the field that becomes `type` says, by its name in the file. */
+  readonly #typeField: OutcomeField;
   /** Events that must be sorted before they are passed on. */
   readonly #events: TimedEvent[] = [];
   #first: Instant | undefined;
   #clients = 0;
+  #passed = 0;
+  /** The first record that was skipped. */
+  #remark: { readonly record: Fields; readonly line: number } | undefined;
+  #hasOperations = false;
   #started = false;
+  #hasInvocations = true;
   #hasRecords = false;
   /** Whether some argument is a document such as `{ value: 3 }`. A result of that form is then no wrapper. */
   #hasValueDocuments = false;
 
-  constructor(
-    sink: RecordSink,
-    { names = {}, timeUnit = 'ns', sorted = false, isClientIrrelevant = false, definiteErrors = [] }: Conversion,
-  ) {
-    this.#times = new TimeParser(timeUnit);
+  constructor(sink: RecordSink, options: Conversion) {
+    const { names = {}, timeUnit = 'ns', sorted = false, isClientIrrelevant = false, definiteErrors = [] } = options;
+    this.#options = options;
+    this.#times = new TimeParser(timeUnit, options.dateOrder);
     this.#definiteErrors = definiteErrors.map(errorName);
     this.#sink = sink;
     const ofRecords = [...(names.fields ?? [])].filter(([, ours]) => !PAYMENT_FIELDS.includes(ours));
     this.#names = { ...names, ...(names.fields && { fields: new Map(ofRecords) }) };
-    this.#unused = new UnusedNames(this.#names);
+    this.#unused = new UnusedNames(this.#names, options.ignoreFields);
     this.#payments = new PaymentRenamer(names.fields, names.words);
+    const [typeName = 'type'] = ofRecords.find(([, ours]) => ours === 'type') ?? [];
+    this.#typeField = outcomeFieldNamed(typeName) ?? 'status';
     this.#sorted = sorted;
     this.#isClientIrrelevant = isClientIrrelevant;
   }
@@ -120,7 +126,15 @@ export class ForeignRecords {
     if (!isPlainObject(given)) return this.#sink(given, line);
     this.#hasRecords = true;
     if (isEtcdOperation(given)) return this.#etcd.push(given, line);
-    const record = this.#rename(given);
+    const record = this.#rename(given, line);
+    if (isLogMessage(given, record, this.#hasOperations)) {
+      this.#remark ??= { record, line };
+      return this.#options.onRemark?.(line);
+    }
+    // Without invocations, the position of a line means nothing. Transactions are too many to hold, and need no order.
+    if (!this.#hasOperations && isTimedCompletion(record)) this.#sorted = this.#options.sorted ?? true;
+    this.#hasOperations = true;
+    this.unread.add(record);
     if (isCompleteCall(record)) this.#splitCall(record, line);
     else if (this.#sorted) this.#events.push({ record, line, at: this.#times.parse(record['time'], 'time') });
     else this.#pass(this.#timed(record), line);
@@ -143,7 +157,9 @@ export class ForeignRecords {
    * @throws HistoryError if a name that was to be translated never occurred
    */
   finish(): void {
+    if (this.#remark !== undefined && !this.#hasOperations) this.#sink(this.#remark.record, this.#remark.line);
     if (this.#hasRecords) this.#unused.refuse(this.#payments.unused);
+    for (const { record, line, at } of this.charges.lists(this.#events)) this.#events.push({ record, line, at });
     for (const { record, line } of this.#etcd.finish())
       try {
         this.#splitCall(record, line);
@@ -164,12 +180,62 @@ export class ForeignRecords {
     }
   }
 
-  #rename(record: Fields): Fields {
+  #rename(given: Fields, line: number): Fields {
     const { words } = this.#names;
-    const known = fieldNamesOf(record, this.#names);
-    if (words === undefined && known === undefined) return 'value' in record ? record : this.#payments.rename(record);
-    this.#unused.noteRecord(record);
-    const renamed = known === undefined ? { ...record } : renameFields(record, known);
+    const known = fieldNamesOf(given, this.#names);
+    const isTranslated = words !== undefined || known !== undefined;
+    this.#unused.noteRecord(given);
+    if (!isTranslated && 'value' in given && isType(given['type']) && this.#options.ignoreFields === undefined)
+      return given;
+    const renamed = known === undefined ? { ...given } : renameFields(given, known);
+    if (isTranslated) this.#translate(renamed);
+    if (known === PORCUPINE_FIELDS) return interpretKeyValue(renamed);
+    const isStored = this.#payments.isStoredCharge(renamed);
+    if (isStored) this.charges.complete(renamed, line);
+    // A type that the user has called `ok` may only mean that a reply came.
+    const isStated = isType(renamed['type']) && (renamed['type'] !== 'ok' || words === undefined);
+    if (!isStated) this.#readOutcome(renamed);
+    if (isTranslated && renamed['type'] === 'ok') renamed['type'] = this.#outcomeOf(renamed['error']);
+    const record = 'value' in given && !isTranslated ? renamed : this.#payments.rename(renamed, isStored);
+    return this.#options.ignoreFields?.reduce((rest, name) => this.#without(rest, name), record) ?? record;
+  }
+
+  /** The checks of payments leave out ignored fields by themselves, and refuse a name that no payment has. */
+  #without(record: Fields, name: string): Fields {
+    const { [name]: ignored, ...rest } = record;
+    const { value } = record;
+    if (!Object.hasOwn(LIST_OF, String(record['f']))) return rest;
+    this.#unused.allowIgnored();
+    return ignored === undefined || !isPlainObject(value) ? rest : { ...rest, value: { ...value, [name]: ignored } };
+  }
+
+  /** Sets the type from a usual word in it, or from a field with a usual name, such as `status`. */
+  #readOutcome(record: Record<string, unknown>): void {
+    const { names, ignoreFields } = this.#options;
+    const isPayment = Object.hasOwn(LIST_OF, String(record['f']));
+    const hasOtherWord = (record['type'] ?? 'ok') !== 'ok';
+    for (const name in record) {
+      const isWord = name === 'type' && hasOtherWord;
+      const field = isWord ? this.#typeField : hasOtherWord ? undefined : outcomeFieldNamed(name);
+      if (field === undefined || ignoreFields?.includes(name) === true) continue;
+      const content = record[name] ?? null;
+      const word = names?.words?.get(String(content)) ?? content;
+      const stated = content === null ? (field === 'failure' ? 'ok' : 'info') : outcomeIn(field, word);
+      // The status of a payment has more meanings, such as `pending`, which its checks know.
+      const isOfPayment = isPayment && (names?.fields?.get(name) ?? name) === 'status';
+      if (stated === undefined || (isOfPayment && (stated !== 'info' || content === null))) continue;
+      delete record[name];
+      if (!isWord) this.unread.noteOutcome(name);
+      if (stated !== 'ok' && typeof content !== 'boolean' && isNoError(record['error'])) record['error'] = content;
+      const isOpen = stated === 'info' || (stated === 'fail' && isUnanswered(record['error']));
+      // Of several fields, such as `status` and `success`, the one that promises least counts.
+      if (isWord || (record['type'] ?? 'ok') === 'ok' || stated === 'info')
+        record['type'] = isOpen || stated === 'ok' ? this.#outcomeOf(record['error'] ?? isOpen) : 'fail';
+    }
+  }
+
+  #translate(renamed: Record<string, unknown>): void {
+    const { words } = this.#names;
     for (const name of ['type', 'f']) {
       const word = renamed[name];
       if (word === undefined || word === null) continue;
@@ -186,8 +252,6 @@ export class ForeignRecords {
       if (Array.isArray(steps) && steps.every(Array.isArray))
         renamed[name] = steps.map(([f, ...rest]: unknown[]) => [this.#unused.translate(f), ...rest]);
     }
-    if (renamed['type'] === 'ok') renamed['type'] = this.#outcomeOf(renamed['error']);
-    return known === PORCUPINE_FIELDS ? interpretKeyValue(renamed) : this.#payments.rename(renamed);
   }
 
   /**
@@ -228,31 +292,54 @@ export class ForeignRecords {
     // Times that count from the start of the run stay unchanged.
     this.#first ??= isNearStart(at) ? 0 : at;
     if (this.#first === 0 && typeof at === 'number' && at >= 0) return record;
+    if (at < this.#first) this.early.set(this.#passed, -nanosBetween(at, this.#first));
     return { ...record, time: nanosBetween(this.#first, at) };
   }
 
   /** Passes a record on. Adds the invocation if the file has none. */
   #pass(record: Fields, line: number): void {
+    this.#passed++;
     // A large integer is a client name, as in `Intake`.
     const isNamed = typeof record['process'] === 'string' || typeof record['process'] === 'bigint';
     const isClient = !isNamed || record['type'] !== 'info';
     if (!this.#started && isClient) {
       if (mayBeNote(record)) return this.#sink(record, line);
       this.#started = true;
-      this.hasRealTime = !COMPLETIONS.includes(record['type']);
+      this.#hasInvocations = !COMPLETIONS.includes(record['type']);
+      this.hasRealTime = this.#hasInvocations || this.#options.sorted === false;
     }
-    if (!this.hasRealTime && record['type'] === 'invoke')
+    if (!this.#hasInvocations && record['type'] === 'invoke')
       throw new HistoryError(
         'unexpected invocation in a history that begins with a completion; remove the completions of operations that were invoked before the recording began',
         { field: 'type' },
       );
-    if (this.hasRealTime || !isClient || !COMPLETIONS.includes(record['type'])) return this.#sink(record, line);
+    if (this.#hasInvocations || !isClient || !COMPLETIONS.includes(record['type'])) return this.#sink(record, line);
     // Without a process, each transaction is a separate session.
     const named = { ...record, process: record['process'] ?? this.#clients++ };
     if ('index' in named) delete named.index;
     this.#sink({ ...named, type: 'invoke' }, line);
     this.#sink(named, line);
   }
+}
+
+function isType(word: unknown): boolean {
+  return word === 'invoke' || COMPLETIONS.includes(word);
+}
+
+/**
+ * Whether a record of a log is about something else than an operation, such as the start of the program.
+ *
+ * @param record the record after renaming
+ */
+export function isLogMessage(given: Fields, record: Fields, hasStarted: boolean): boolean {
+  const isOperation = (record['f'] ?? record['value'] ?? record['key'] ?? record['call']) !== undefined;
+  if (isOperation || isType(record['type'])) return false;
+  return !hasStarted || 'msg' in given || 'message' in given;
+}
+
+function isTimedCompletion(record: Fields): boolean {
+  const { type, time, value } = record;
+  return (type === 'ok' || type === 'fail') && isTime(time) && !('call' in record) && !isTransaction(value);
 }
 
 /** Whether a record contains both the invocation and the completion of an operation. */
@@ -308,10 +395,10 @@ function hasValueDocument(argument: unknown): boolean {
   return Array.isArray(argument) ? argument.some(hasValueDocument) : valueIn(argument) !== argument;
 }
 
-/** Whether a field for errors says that there was none, as `errno: 0` and `errors: []` do. */
+/** Whether a field for errors says that there was none, as `errno: 0`, the SQLSTATE `00000` and `errors: []` do. */
 function isNoError(error: unknown): boolean {
   if (isNothing(error) || error === 0) return true;
-  if (typeof error === 'string') return /^(?:0|-|ok|success|none|null|nil|<nil>)$/i.test(error);
+  if (typeof error === 'string') return /^(?:0+|-|f|ok|success|none|null|nil|<nil>)$/i.test(error);
   return (Array.isArray(error) || isPlainObject(error)) && Object.values(error).every(isNoError);
 }
 
@@ -341,80 +428,7 @@ export function mayBeForeign(records: readonly unknown[]): boolean {
   const first = records
     .filter(isPlainObject)
     .find(({ process, type }) => typeof process !== 'string' || type !== 'info');
-  return first?.['type'] !== 'invoke';
-}
-
-/**
- * Sorts events by time. Equal times are common with a coarse clock and imply no order, so an operation that begins
- * exactly when another ends is treated as overlapping it, as in Porcupine.
- * @param events the events, in file order
- * @param isClientIrrelevant whether one client's operations may overlap. If so, overlapping operations are given
- *   separate processes.
- */
-function orderEvents(events: readonly TimedEvent[], isClientIrrelevant: boolean): readonly TimedEvent[] {
-  const latest = new Map<unknown, TimedEvent>();
-  const paired = events.map((event): PairedEvent => {
-    if (isCall(event)) latest.set(event.record['process'], event);
-    const invocation = latest.get(event.record['process']);
-    const isNote = mayBeNote(event.record) && event.record['f'] !== invocation?.record['f'];
-    return { ...event, invocation: isNote ? undefined : invocation };
-  });
-  paired.sort((a, b) => byTime(a, b) || byTime(a.invocation ?? a, b.invocation ?? b));
-  const instants = [...Map.groupBy(paired, ({ at }) => at).values()];
-  const ordered = instants.flatMap((tied) => (tied.length === 1 ? tied : callsFirst(tied, isClientIrrelevant)));
-  return isClientIrrelevant ? onFreeProcesses(ordered) : ordered;
-}
-
-function byTime(a: TimedEvent, b: TimedEvent): number {
-  return a.at < b.at ? -1 : a.at > b.at ? 1 : 0;
-}
-
-function isCall({ record }: TimedEvent): boolean {
-  return record['type'] === 'invoke';
-}
-
-/**
- * Orders events with the same timestamp so that as many operations as possible overlap. Calls come first and returns
- * last. A client that returns and then calls again goes in between.
- *
- * If two clients do that, any order would put one client's return before the other's call. With `mayOverlap`, only the
- * first of these clients (by name) keeps its order, and the other clients' operations overlap.
- */
-function callsFirst(tied: readonly PairedEvent[], mayOverlap: boolean): readonly PairedEvent[] {
-  const clients = [...Map.groupBy(tied, ({ record }) => record['process']).values()];
-  const turns = clients.map((own) => {
-    const firstReturn = own.findIndex((event) => !isCall(event));
-    return firstReturn < 0 ? [] : own.slice(firstReturn, own.findLastIndex(isCall) + 1);
-  });
-  const [first] = turns
-    .filter(({ length }) => length > 0)
-    .sort(([a], [b]) => compareCanonically(a!.record['process'], b!.record['process']));
-  const between = new Set(mayOverlap ? first : turns.flat());
-  const others = tied.filter((event) => !between.has(event));
-  return [...others.filter(isCall), ...between, ...others.filter((event) => !isCall(event))];
-}
-
-/**
- * Moves a client's overlapping operations to separate processes, since a process can have only one pending operation.
- * The original name is kept in the `client` field.
- */
-function onFreeProcesses(events: readonly PairedEvent[]): readonly TimedEvent[] {
-  const clients = new Map<unknown, (TimedEvent | null)[]>();
-  const places = events.map((event) => {
-    const { record, invocation } = event;
-    if (invocation === undefined || record['process'] === 'nemesis') return -1;
-    const open = clients.get(record['process']) ?? [];
-    clients.set(record['process'], open);
-    if (!open.includes(null)) open.push(null);
-    const place = Math.max(0, open.indexOf(isCall(event) ? null : invocation));
-    open[place] = isCall(event) ? invocation : null;
-    return place;
-  });
-  if (places.every((place) => place <= 0)) return events;
-  return events.map((event, i) => {
-    if (places[i]! < 0) return event;
-    const { process = 0 } = event.record;
-    const client = typeof process === 'string' ? process : `client ${String(process)}`;
-    return { ...event, record: { client, ...event.record, process: `${client} ${places[i]}` } };
-  });
+  // If no record has a value, another field may hold it.
+  const names = records.filter(isPlainObject).flatMap(Object.keys);
+  return first?.['type'] !== 'invoke' || (!names.includes('value') && names.some((name) => !FIELDS.includes(name)));
 }

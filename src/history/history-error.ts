@@ -6,6 +6,14 @@ export interface HistoryPlace {
   readonly field?: string;
 }
 
+/** Flags with which a file that was refused or doubted may be read. `check` tries them before it suggests them. */
+export interface Fix {
+  readonly flags: Partial<Readonly<Record<'map' | 'rename' | 'ignoreField', readonly string[]>>> &
+    Partial<Readonly<Record<'encoding' | 'dateOrder' | 'timeUnit', string>>> & { readonly sort?: true };
+  /** A clause that fits after "if", for flags that only the user can confirm. */
+  readonly condition?: string;
+}
+
 /**
  * An unreadable or contradictory history. The message says what was found, what was expected and where.
  *
@@ -24,17 +32,19 @@ export interface HistoryPlace {
 export class HistoryError extends Error {
   readonly place: HistoryPlace;
   readonly problem: string;
+  readonly fix: Fix | undefined;
 
-  constructor(problem: string, place: HistoryPlace = {}) {
+  constructor(problem: string, place: HistoryPlace = {}, fix?: Fix) {
     super(`${describePlace(place)}${problem}`);
     this.name = 'HistoryError';
     this.problem = problem;
     this.place = place;
+    this.fix = fix;
   }
 
   /** Returns a copy with more location details. Fields that are already set take precedence. */
   within(place: HistoryPlace): HistoryError {
-    return new HistoryError(this.problem, { ...place, ...this.place });
+    return new HistoryError(this.problem, { ...place, ...this.place }, this.fix);
   }
 }
 

@@ -1,20 +1,26 @@
 // Reads a history from bytes, wherever they come from. `read.ts` adds files and Node's streams.
-import type { ReaderAssumption } from './assumption.ts';
+import { assume, type ReaderAssumption } from './assumption.ts';
 import { concat, copyOf, utf8Of } from './bytes.ts';
 import { isPlainObject } from './canonical.ts';
 import { type AssumedTimeUnit, inferTimeUnit, type TimeUnit } from './clock.ts';
-import { type Conversion, ForeignRecords, mayBeForeign, timesOf } from './foreign-records.ts';
-import { detectFormat, type Format, locating, type RecordReader } from './format.ts';
+import { type Conversion, ForeignRecords, isLogMessage, mayBeForeign, timesOf } from './foreign-records.ts';
+import { detectFormat, type Format, locating, type RecordReader, type RecordSink } from './format.ts';
 import { HistoryError } from './history-error.ts';
-import { Processes } from './history.ts';
-import { Intake } from './intake.ts';
+import { type History, Processes } from './history.ts';
+import { Intake, SORT_HINT } from './intake.ts';
+import { inUtf8 } from './lines.ts';
 import type { Operation } from './operation.generated.ts';
 import { OutcomeLog } from './outcome-log.ts';
 import { type LineFormat, OperationReader, type UsualLines } from './rows.ts';
+import { countOf } from './text/plain-text.ts';
+import { inTimeOrder } from './time-order.ts';
+import type { FixableGuess } from './unread-fields.ts';
 
 export interface ReadOptions extends Conversion {
   /** Default: detected from the content. */
   readonly format?: Format;
+  /** The encoding of a text, by a name that `TextDecoder` knows, such as `windows-1252`. Default: UTF-8. */
+  readonly encoding?: string;
   /** Splits the value `[key, value]` of client operations; the key becomes the extra field `key`. Default: false. */
   readonly independent?: boolean;
   /**
@@ -28,7 +34,10 @@ export interface ReadOptions extends Conversion {
   readonly onOtherField?: (name: string) => void;
   /** Called with a caveat for the verdict if the file looks incomplete: it skips an index, or ends mid-line. */
   readonly onIncomplete?: (assumption: string) => void;
-  /** Called with what the reader took for granted, perhaps once on each pass over the file. */
+  /**
+   * Called with what the reader took for granted, perhaps once on each pass over the file. Without it, a guess is a
+   * `HistoryError` that names the options that decide it.
+   */
   readonly onAssumption?: (assumption: ReaderAssumption) => void;
   /** Called on each pass over the file with an outcome log, which is complete once the pass ends. */
   readonly onOutcomes?: (outcomes: OutcomeLog) => void;
@@ -42,7 +51,7 @@ export interface ReadOptions extends Conversion {
 const readers: Readonly<Record<Format, () => Promise<RecordReader>>> = {
   jsonl: async () => (await import('./json/read-jsonl.ts')).readJsonl,
   json: async () => (await import('./json/read-json.ts')).readJsonArray,
-  csv: async () => (await import('./csv.ts')).readCsv,
+  csv: async () => (await import('./table/read-table.ts')).readTable,
   edn: async () => (await import('./edn/read-edn.ts')).readEdn,
   'jepsen-text': async () => (await import('./jepsen/read-jepsen.ts')).readJepsenText,
   'jepsen-log': async () => (await import('./jepsen/read-jepsen.ts')).readJepsenLog,
@@ -69,18 +78,22 @@ const HEAD_BYTES = 64 * 1024;
 const BYTE_ORDER_MARK = [0xef, 0xbb, 0xbf];
 
 /** Reads the head of a source. An empty chunk is a pause, which ends the head early. */
-export async function openChunks(rest: AsyncGenerator<Uint8Array>): Promise<OpenedSource> {
+export async function openChunks(chunks: AsyncGenerator<Uint8Array>, encoding?: string): Promise<OpenedSource> {
+  const rest = encoding === undefined ? chunks : inUtf8(chunks, encoding);
+  let isPaused = false;
   const pieces: Uint8Array[] = [];
   let held = 0;
   while (held < HEAD_BYTES) {
     const next = await rest.next();
-    if (next.done === true || (next.value.length === 0 && hasLine(pieces))) break;
+    if (next.done === true) break;
+    isPaused = next.value.length === 0 && hasLine(pieces);
+    if (isPaused) break;
     pieces.push(copyOf(next.value));
     held += next.value.length;
   }
   const bytes = concat(pieces);
   const head = BYTE_ORDER_MARK.every((byte, i) => bytes[i] === byte) ? bytes.subarray(BYTE_ORDER_MARK.length) : bytes;
-  return { size: undefined, head, chunks: prepend(head, rest), close: () => rest.return(undefined) };
+  return { size: undefined, head, chunks: prepend(head, isPaused, rest), close: () => rest.return(undefined) };
 }
 
 /** Whether the bytes have a complete line that is not blank, from which the format can be detected. */
@@ -88,9 +101,14 @@ function hasLine(pieces: readonly Uint8Array[]): boolean {
   return utf8Of(concat(pieces)).trimStart().includes('\n');
 }
 
-async function* prepend(head: Uint8Array, rest: AsyncGenerator<Uint8Array>): AsyncGenerator<Uint8Array> {
+async function* prepend(
+  head: Uint8Array,
+  isPaused: boolean,
+  rest: AsyncGenerator<Uint8Array>,
+): AsyncGenerator<Uint8Array> {
   try {
     yield head;
+    if (isPaused) yield new Uint8Array(0);
     yield* rest;
   } finally {
     // Close the file even if the reader stops within the head.
@@ -113,6 +131,9 @@ export interface Input {
 
 /** Formats that do not define the unit of their times. */
 const FORMATS_WITHOUT_UNIT: readonly Format[] = ['jsonl', 'json', 'csv', 'edn'];
+
+/** Formats of logs and tables that any program may have written. In Jepsen's, the order and the fields are certain. */
+export const FREE_FORMATS: readonly Format[] = ['jsonl', 'json', 'csv'];
 
 /** Formats in which a truncated line may still be valid. */
 const FORMATS_WITH_OPEN_LINES: readonly Format[] = ['csv', 'jepsen-text', 'jepsen-log', 'awdit', 'dbcop-text'];
@@ -138,11 +159,15 @@ export async function inputOf({ size, head, chunks, close }: OpenedSource, optio
     if (!hasFreeUnit && options.timeUnit !== undefined)
       throw new HistoryError(`--time-unit (\`timeUnit\`) does not apply to the format ${format}`);
     const { renumber = true, independent = false, onOtherField, onIncomplete } = options;
-    const intake = new Intake({ renumber, independent, onOtherField, onIncomplete });
+    const allowsRestart = FREE_FORMATS.includes(format) || options.sorted === false;
+    const intake = new Intake({ renumber, independent, onOtherField, onIncomplete, allowsRestart });
     const sample = hasFreeUnit && intake.renumber ? await firstRecords(format, head, options) : [];
     const timeUnit = options.timeUnit ?? assumeTimeUnit(sample, options);
     const needsConversion =
-      options.names !== undefined || options.sorted === true || timeUnit !== 'ns' || (renumber && mayBeForeign(sample));
+      (options.names ?? options.ignoreFields) !== undefined ||
+      options.sorted === true ||
+      timeUnit !== 'ns' ||
+      (renumber && mayBeForeign(sample));
     const lines = needsConversion ? undefined : await lineFormat(format, head);
     const watched = onIncomplete && FORMATS_WITH_OPEN_LINES.includes(format) ? watchEnd(chunks, onIncomplete) : chunks;
     return { size, head, format, chunks: watched, intake, conversion: { ...options, timeUnit }, lines };
@@ -161,20 +186,30 @@ const SAMPLE_CHUNK_BYTES = 4096;
  * may be a mebibyte.
  */
 async function* inSmallChunks(head: Uint8Array): AsyncGenerator<Uint8Array> {
-  for (let at = 0; at < head.length; at += SAMPLE_CHUNK_BYTES) yield head.subarray(at, at + SAMPLE_CHUNK_BYTES);
+  for (let at = 0; at < head.length; at += SAMPLE_CHUNK_BYTES) {
+    yield head.subarray(at, at + SAMPLE_CHUNK_BYTES);
+    // A table is held until a pause.
+    yield new Uint8Array(0);
+  }
 }
 
 /** The first records in the head of a file. Errors are left to the main pass, since the head may end inside a record. */
-async function firstRecords(format: Format, head: Uint8Array, { names }: ReadOptions): Promise<readonly unknown[]> {
+export async function firstRecords(
+  format: Format,
+  head: Uint8Array,
+  { names }: ReadOptions,
+  count: number = SAMPLE_RECORDS,
+): Promise<readonly unknown[]> {
   const records: unknown[] = [];
   const read = await readers[format]();
   try {
     await read(
       inSmallChunks(head),
       (record) => {
-        if (records.push(record) === SAMPLE_RECORDS) throw new HistoryError('end of the sample');
+        if (records.push(record) === count) throw new HistoryError('end of the sample');
       },
-      names,
+      // The order of dates has no bearing on the sample.
+      { ...(names && { names }), dateOrder: 'dmy' },
     );
   } catch (error) {
     if (!(error instanceof HistoryError)) throw error;
@@ -192,6 +227,8 @@ function assumeTimeUnit(sample: readonly unknown[], { names, onAssumedTimeUnit }
 }
 
 async function lineFormat(format: Format, head: Uint8Array): Promise<LineFormat | undefined> {
+  // The fast reader takes no messages before the first record.
+  if (format === 'jsonl' && !/^\s*(?:\{|$)/.test(utf8Of(head.subarray(0, SAMPLE_CHUNK_BYTES)))) return undefined;
   if (format === 'jsonl') return (await import('./json/read-jsonl.ts')).jsonLines;
   if (format !== 'edn') return undefined;
   const { isOneMapPerLine, ednLines } = await import('./edn/read-edn.ts');
@@ -207,28 +244,72 @@ export async function readInput(
   readerFor: (lines: LineFormat) => UsualLines,
   take: OperationVisitor,
 ): Promise<{ readonly hasRealTime: boolean }> {
-  const { lines, chunks, intake } = input;
-  if (lines === undefined) return readRecords(input, take);
-  // Lines that the fast scanner can't read may use any time format that `readRecords` accepts, so convert their times.
-  const records = new ForeignRecords(() => undefined, {});
-  await lines.read(chunks, readerFor(lines), (record, line) =>
-    take(intake.accept(intake.renumber ? records.withTime(record, intake.sequence.isTimed) : record), line, true),
-  );
-  return { hasRealTime: true };
+  const { format, lines, chunks, intake } = input;
+  const remarks: number[] = [];
+  const options = { ...input.conversion, onRemark: (line: number) => void remarks.push(line) };
+  const accept = locating((record, line) => take(intake.accept(record), line, records.hasRealTime));
+  const records: ForeignRecords = new ForeignRecords(accept, options);
+  try {
+    if (lines === undefined) {
+      const read = await readers[format]();
+      await read(chunks, intake.renumber ? locating((record, line) => records.push(record, line)) : accept, options);
+      records.finish();
+    } else {
+      // Lines that the fast scanner can't read may have any format of time, so convert their times.
+      const convert: RecordSink = (record, line) => {
+        if (!intake.renumber) accept(record, line);
+        else if (isPlainObject(record) && isLogMessage(record, record, true)) remarks.push(line);
+        else accept(records.withTime(record, intake.sequence.isTimed), line);
+      };
+      await lines.read(chunks, readerFor(lines), convert, options);
+    }
+  } catch (error) {
+    // An online check ends the reading at its first violation, which may rest on a guess too.
+    if (options.live !== undefined) report(assumptionsOf(input, records, remarks), options);
+    // In the wrong order, the operations of a client overlap.
+    const order = error instanceof HistoryError && error.fix === undefined && guessOrder(input, records);
+    throw order ? new HistoryError(`${error.problem}. ${SORT_HINT}`, error.place, order.fix) : error;
+  }
+  report(assumptionsOf(input, records, remarks), options);
+  return { hasRealTime: records.hasRealTime };
 }
 
-/** Converts and validates each record, and passes it to `take`. */
-async function readRecords(
-  { format, chunks, intake, conversion }: Input,
-  take: OperationVisitor,
-): Promise<{ readonly hasRealTime: boolean }> {
-  const accept = locating((record, line) => take(intake.accept(record), line, records.hasRealTime));
-  const records: ForeignRecords = new ForeignRecords(accept, conversion);
-  const convert = locating((record, line) => records.push(record, line));
-  const read = await readers[format]();
-  await read(chunks, intake.renumber ? convert : accept, conversion.names);
-  records.finish();
-  return records;
+/** @throws HistoryError for a guess, if the caller takes no assumptions */
+function report(assumptions: readonly ReaderAssumption[], { onAssumption }: ReadOptions): void {
+  for (const assumption of assumptions)
+    if (onAssumption !== undefined) onAssumption(assumption);
+    else if (assumption.kind === 'guessed')
+      throw new HistoryError(`can be read only by guessing that ${assumption.text}. ${assumption.advice}`);
+}
+
+/** What was taken for granted about a file that has been read. */
+function assumptionsOf(input: Input, records: ForeignRecords, remarks: readonly number[]): readonly FixableGuess[] {
+  const { format, conversion } = input;
+  const assumptions: FixableGuess[] = [];
+  if (remarks.length > 0)
+    assumptions.push(
+      assume.declared(`no operation is in ${countOf(remarks.length, 'skipped line')}, from line ${remarks[0]}`),
+    );
+  if (records.charges.count > 0) assumptions.push(assume.declared('each row is a charge that the service has stored'));
+  if (!FREE_FORMATS.includes(format)) return assumptions;
+  assumptions.push(...records.unread.assumptions(conversion.sorted === false));
+  const order = guessOrder(input, records);
+  return order === undefined ? assumptions : [...assumptions, order];
+}
+
+/** The order of the file is a guess if its times contradict it. */
+function guessOrder({ format, intake, conversion }: Input, records: ForeignRecords): FixableGuess | undefined {
+  if (!FREE_FORMATS.includes(format) || !records.hasRealTime || conversion.sorted !== undefined) return undefined;
+  const { contradictsTimes, hasIndices } = intake.sequence;
+  // In a table, an index may be no more than the number of the row.
+  const isIndexed = hasIndices && format !== 'csv';
+  if (isIndexed || (!contradictsTimes && records.early.size === 0)) return undefined;
+  const order = assume.guessed(
+    'the operations happened in the order of the file, against their times',
+    'To go by the times, add --sort (`sorted: true`). To go by the file, add --file-order (`sorted: false`)',
+    (asRead: History) => inTimeOrder(asRead, records.early, conversion.isClientIrrelevant === true),
+  );
+  return { ...order, fix: { flags: { sort: true }, condition: 'all times are from one clock' } };
 }
 
 /**

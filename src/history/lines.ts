@@ -76,7 +76,7 @@ export function decodeLine(bytes: Uint8Array, start: number, end: number, line: 
   try {
     return STRICT_UTF8.decode(bytes.subarray(start, end));
   } catch {
-    throw new HistoryError('is not UTF-8', { line });
+    throw notUtf8('is not UTF-8').within({ line });
   }
 }
 
@@ -92,9 +92,35 @@ export async function* decodeText(chunks: AsyncIterable<Uint8Array>, line: () =>
     try {
       return chunk === undefined ? decoder.decode() : decoder.decode(chunk, { stream: true });
     } catch {
-      throw new HistoryError('is not UTF-8, on this line or a later one; save it as UTF-8', { line: line() });
+      throw notUtf8('is not UTF-8, on this line or a later one').within({ line: line() });
     }
   };
   for await (const chunk of chunks) yield decode(chunk);
   yield decode();
+}
+
+/** @param encoding an example; by default, that of spreadsheets on Windows in western countries */
+export function notUtf8(problem: string, encoding = 'windows-1252'): HistoryError {
+  return new HistoryError(
+    `${problem}; save it as UTF-8, or name its encoding, as in --encoding ${encoding} (\`encoding\`)`,
+    {},
+    { flags: { encoding } },
+  );
+}
+
+/**
+ * Converts the chunks of a text to UTF-8.
+ *
+ * @throws HistoryError if the encoding is unknown, or the bytes are not in it
+ */
+export async function* inUtf8(chunks: AsyncIterable<Uint8Array>, encoding: string): AsyncGenerator<Uint8Array> {
+  const encoder = new TextEncoder();
+  try {
+    const decoder = new TextDecoder(encoding, { fatal: true });
+    for await (const chunk of chunks) yield encoder.encode(decoder.decode(chunk, { stream: true }));
+    decoder.decode();
+  } catch (error) {
+    if (!(error instanceof RangeError || error instanceof TypeError)) throw error;
+    throw new HistoryError(`can't be read with --encoding ${encoding}: ${error.message}`);
+  }
 }

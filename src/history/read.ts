@@ -150,7 +150,7 @@ function expectedLines({ size = 0, head }: Input): number {
 const NEWLINE = 10;
 
 async function open(source: Source, options: ReadOptions): Promise<Input> {
-  return inputOf(await openSource(source, options.live?.()), options);
+  return inputOf(await openSource(source, options.live?.(), options.encoding), options);
 }
 
 /**

@@ -94,7 +94,10 @@ export class UnusedNames {
   /** Some fields that stay untranslated, as suggestions. */
   readonly #others = new Set<string>();
 
-  constructor(names: ForeignNames) {
+  readonly #ignored: Set<string>;
+
+  constructor(names: ForeignNames, ignored: readonly string[] = []) {
+    this.#ignored = new Set(ignored);
     this.#all = names;
     this.#fields = new Map(names.fields);
     this.#words = new Set(
@@ -103,12 +106,18 @@ export class UnusedNames {
   }
 
   noteRecord(record: Fields): void {
+    if (this.#ignored.size > 0) for (const name in record) this.#ignored.delete(name);
     if (this.#fields.size === 0) return;
     for (const path of this.#fields.keys())
       if (Object.hasOwn(record, path) || fieldAt(record, path) !== undefined) this.#fields.delete(path);
     for (const name in record)
       if (this.#others.size < MAX_SUGGESTED && !FIELDS.includes(name) && !this.#all.fields!.has(name))
         this.#others.add(name);
+  }
+
+  /** Leaves it to the check to refuse an ignored field that never occurs. */
+  allowIgnored(): void {
+    this.#ignored.clear();
   }
 
   /** Translates a word, or returns it unchanged. */
@@ -128,12 +137,16 @@ export class UnusedNames {
     const [field] = [...unused.map(([theirs]) => theirs), ...ofPayments];
     const others = this.#others.size === 0 ? '' : `. Its other fields are ${[...this.#others].join(', ')}`;
     if (field !== undefined) throw new HistoryError(`no record has the field ${field}, which --map names${others}`);
+    const [ignored] = this.#ignored;
+    if (ignored !== undefined) throw new HistoryError(`no record has the field ${ignored}, which --ignore-field names`);
     const [word] = this.#words;
     if (word !== undefined) throw new HistoryError(`no operation or step is called ${word}, which --rename names`);
   }
 }
 
 const MAX_SUGGESTED = 12;
+
+const LIKE_OPERATION = /^(?:charge|refund|pay|list.?(?:charges|refunds)?)$/i;
 
 /** The fields of a record that hold payments. */
 const PARTS: readonly string[] = ['value', 'result'];
@@ -163,13 +176,27 @@ export class PaymentRenamer {
     this.unused = new Set(this.#fields.keys());
   }
 
-  /** @param record a record whose own fields are already renamed */
-  rename(record: Fields): Fields {
+  /** Whether a record is a row of a table of payments, which names no operation. */
+  isStoredCharge(record: Fields): boolean {
+    if ((record['f'] ?? record['value']) !== undefined) return false;
+    // An operation may be in a column that has not been mapped.
+    if (Object.values(record).some((cell) => typeof cell === 'string' && LIKE_OPERATION.test(cell))) return false;
+    const present = [...this.#ofFlatRecords].flatMap(([theirs, ours]) => (theirs in record ? ours : []));
+    return present.includes('amount') && present.includes('account');
+  }
+
+  /**
+   * @param record a record whose own fields are already renamed
+   * @param isStored whether the record is the payment itself, so that its `id` is the payment's
+   */
+  rename(record: Fields, isStored: boolean): Fields {
     const { f, type } = record;
     const isList = Object.values<unknown>(LIST_OF).includes(f);
     if (!isList && !Object.hasOwn(LIST_OF, String(f))) return record;
     // A flat log has the fields of the payment next to those of the operation.
-    const flat = [...((record['value'] ?? null) === null ? this.#ofFlatRecords : this.#fields)].filter(([theirs]) => {
+    const paths = [...((record['value'] ?? null) === null ? this.#ofFlatRecords : this.#fields)];
+    if (isStored && paths.every((pair) => !pair.includes('id'))) paths.push(['id', 'id']);
+    const flat = paths.filter(([theirs]) => {
       const value = fieldAt(record, theirs);
       return value !== undefined && typeof value !== 'object' && theirs !== 'type';
     });

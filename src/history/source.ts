@@ -36,8 +36,12 @@ export function sourceName(source: Source): string {
  * @param live the bytes of a source that is still being written. An empty chunk is a pause, which ends the head early.
  * @throws HistoryError (immediately, or while the chunks are read) if the source can't be read or decompressed
  */
-export async function openSource(source: Source, live?: AsyncIterable<Buffer>): Promise<OpenedSource> {
-  const opened = await openChunks(readChunks(source, live));
+export async function openSource(
+  source: Source,
+  live?: AsyncIterable<Buffer>,
+  encoding?: string,
+): Promise<OpenedSource> {
+  const opened = await openChunks(readChunks(source, live), encoding);
   return { ...opened, size: live === undefined ? sizeOf(source) : undefined };
 }
 

@@ -1,4 +1,5 @@
 import { TIME_UNITS } from '../../history/clock.ts';
+import { DATE_ORDERS } from '../../history/dates.ts';
 import { FORMATS } from '../../history/format.ts';
 import type { ReadOptions } from '../../history/input.ts';
 import { FIELDS, IN_VALUE } from '../../history/rename-fields.ts';
@@ -67,6 +68,8 @@ export function parseWorkloadOptions(
   const table = Object.entries(OPTION_OF_FLAG) as [keyof CheckFlags, keyof WorkloadOptions][];
   const options: Record<string, unknown> = {};
   for (const [name, option] of table.filter(([flag]) => given[flag] !== undefined)) {
+    // The reader takes this flag too.
+    if (name === 'ignoreField' && !accepted.includes(option)) continue;
     if (!accepted.includes(option)) {
       const others = table.flatMap(([flag, other]) => (accepted.includes(other) ? [flagOf(flag)] : [])).join(', ');
       throw new UsageError(`${flagOf(name)} does not apply to ${subject}${others && `, which accepts ${others}`}.`);
@@ -91,10 +94,12 @@ function parseWorkloadOption(name: keyof CheckFlags, given: CheckOptions): unkno
 }
 
 /** Translates the flags that say how to read a file. */
-export function parseReadOptions({ format, map, rename, timeUnit, sort, renumber }: CheckOptions): ReadOptions {
-  if (renumber === false && (map ?? rename ?? timeUnit ?? sort) !== undefined)
+export function parseReadOptions(given: CheckOptions): ReadOptions {
+  const { format, encoding, map, rename, ignoreField, timeUnit, dateOrder, sort, fileOrder, renumber } = given;
+  if (sort && fileOrder) throw new UsageError('--sort and --file-order are mutually exclusive.');
+  if (renumber === false && (map ?? rename ?? timeUnit ?? dateOrder ?? sort) !== undefined)
     throw new UsageError(
-      '--no-renumber reads the file unchanged and cannot be used with --map, --rename, --time-unit or --sort.',
+      '--no-renumber reads the file unchanged and cannot be used with --map, --rename, --time-unit, --date-order or --sort.',
     );
   const fields = map && parsePairs('--map', map, 'ts=time');
   for (const field of fields?.values() ?? [])
@@ -105,7 +110,10 @@ export function parseReadOptions({ format, map, rename, timeUnit, sort, renumber
     ...((fields ?? words) && { names: { ...(fields && { fields }), ...(words && { words }) } }),
     ...(renumber !== undefined && { renumber }),
     ...(timeUnit !== undefined && { timeUnit: parseName('time unit', timeUnit, TIME_UNITS) }),
-    ...(sort && { sorted: sort }),
+    ...(dateOrder !== undefined && { dateOrder: parseName('order of dates', dateOrder, DATE_ORDERS) }),
+    ...(encoding !== undefined && { encoding }),
+    ...(ignoreField && { ignoreFields: ignoreField.flatMap((several) => several.split(',')) }),
+    ...((sort ?? fileOrder) && { sorted: sort === true }),
   };
 }
 

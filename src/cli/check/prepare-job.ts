@@ -7,10 +7,10 @@ import type { ProgressOptions } from '../../checkers/progress/fault-windows.ts';
 import { progressOf } from '../../checkers/progress/measure-progress.ts';
 import { assume, type ReaderAssumption } from '../../history/assumption.ts';
 import type { AssumedTimeUnit, TimeUnit } from '../../history/clock.ts';
+import { HistoryError } from '../../history/history-error.ts';
 import { SAMPLE_RECORDS } from '../../history/input.ts';
 import { OutcomeLog } from '../../history/outcome-log.ts';
 import { flagOf } from '../../history/text/plain-text.ts';
-import { UsageError } from '../../support/errors.ts';
 import { MICROS_PER_MILLI, NANOS_PER_MILLI } from '../../support/units.ts';
 import { parseName } from '../../support/unknown-name-error.ts';
 import { parseDuration } from '../options/arguments.ts';
@@ -24,6 +24,7 @@ const UNIT_NAMES: Readonly<Record<TimeUnit, string>> = {
   us: 'microseconds',
   ms: 'milliseconds',
   s: 'seconds',
+  d: 'days, as in a spreadsheet',
 };
 
 /** The flags that take a duration. A value without a unit is 0, or a number of versions. */
@@ -52,10 +53,14 @@ export async function prepareJob(
   if (input !== undefined && dependsOnUnit && options.timeUnit === undefined) input.minHeadLines = SAMPLE_RECORDS;
   const onAssumedTimeUnit = ({ unit, isConventional, isPlausible }: AssumedTimeUnit): void => {
     // Nanoseconds are only the last resort. If that guess were wrong, no duration would ever appear to be exceeded.
-    const isDoubtful = duration === 'ttl' ? unit === 'ns' && !isConventional : !isPlausible;
+    const isDoubtful = !isPlausible || (duration === 'ttl' && unit === 'ns' && !isConventional);
+    // Seconds are doubtful only if they may be serial dates.
+    const timeUnit = unit === 's' ? 'd' : 'ms';
     if (isDoubtful && duration !== undefined)
-      throw new UsageError(
-        `${file}: cannot infer the time unit, which ${flagOf(duration)} depends on; set --time-unit.`,
+      throw new HistoryError(
+        `cannot infer the time unit, which ${flagOf(duration)} depends on; set --time-unit.`,
+        { file },
+        { flags: { timeUnit }, condition: `times are in ${UNIT_NAMES[timeUnit]}` },
       );
     if (dependsOnUnit || !isConventional) assumed.add(`times are in ${UNIT_NAMES[unit]}; if not, set --time-unit`);
   };

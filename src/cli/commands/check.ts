@@ -2,11 +2,13 @@ import type { Spec } from '../../checkers/linearizability/spec.ts';
 import { convertingErrors } from '../../checkers/linearizability/spec-hints/by-key.ts';
 import { requireFields, UsageError } from '../../support/errors.ts';
 import { existsSync, statSync } from 'node:fs';
-import type { CheckJob } from '../../actions/check/check.ts';
+import { type CheckJob, hasGuesses } from '../../actions/check/check.ts';
 import { checkFiles } from '../../actions/check/check-files.ts';
 import { withProgressLines } from '../../actions/check/still-working.ts';
+import { HistoryError } from '../../history/history-error.ts';
 import { isEtcdReport, resolveHistoryPath, savedRunsIn } from '../../history/run-folder.ts';
-import { STANDARD_INPUT } from '../../history/source.ts';
+import { isRegularFile, openSource, STANDARD_INPUT } from '../../history/source.ts';
+import { exitCodeOf } from '../../report/terminal.ts';
 import type { CheckOptions } from '../check/check-options.ts';
 import { isCustomSpec } from '../check/choose-check.ts';
 import { inferCheck } from '../check/infer-check.ts';
@@ -14,6 +16,7 @@ import { openLiveInput } from '../check/open-input.ts';
 import { prepareJob } from '../check/prepare-job.ts';
 import type { CommandDefinition } from '../command.ts';
 import { CHECK_OPTIONS } from '../options/check-options.ts';
+import type { LoadCatalog } from '../options/load-systems.ts';
 import { optionNames } from '../options/option.ts';
 import { refuseFlags } from '../options/table.ts';
 
@@ -56,10 +59,35 @@ export const CHECK: CommandDefinition = {
         jobs.push(await prepareJob(path, options, load, { inferred, input, loadSpec, onEarlyVerdict }));
       }
       if (paths.length > 1) refuseFlags(given, ['dot', 'visualize'], 'requires a single history');
-      return checkFiles(jobs, { ...options, threads: flags.workers }, terminal, input);
+      try {
+        const code = await checkFiles(jobs, { ...options, threads: flags.workers }, terminal, input);
+        for (const { file } of code === exitCodeOf('unknown') ? jobs.filter(hasGuesses) : [])
+          for (const line of await advise(file, options, load))
+            (options.json ? terminal.err : terminal.out)(`${line}\n`);
+        return code;
+      } catch (error) {
+        if (!(error instanceof HistoryError) || error.place.file === undefined) throw error;
+        const advice = await advise(error.place.file, options, load, error);
+        throw new HistoryError([error.problem, ...advice].join('\n'), error.place);
+      }
     });
   },
 };
+
+/** The advice on a file that was refused or doubted. It takes further passes, so a pipe or a growing file gets none. */
+async function advise(
+  path: string,
+  options: CheckOptions,
+  load: LoadCatalog,
+  refusal?: HistoryError,
+): Promise<readonly string[]> {
+  const { spec, isolation, workload, claim, maxStaleness, follow } = options;
+  const isInferred = (spec ?? isolation ?? workload ?? claim ?? maxStaleness) === undefined;
+  if (isInferred || follow === true || path === STANDARD_INPUT || !isRegularFile(path)) return [];
+  const { adviseOn } = await import('../check/advise.ts');
+  const open = (encoding: string | undefined) => openSource(path, undefined, encoding);
+  return adviseOn({ open, prepare: (flags) => prepareJob(path, flags, load, { loadSpec }) }, options, refusal);
+}
 
 /** Below this size, only a search can take long. */
 const SMALL_BYTES = 262_144;

@@ -100,7 +100,7 @@ export const CHECK_OPTIONS = {
   ignoreField: repeated(
     text(
       '--ignore-field <name>',
-      'with --workload payments: a field that may differ between requests, replies and lists, such as a trace id (repeatable)',
+      'a column or field that means nothing; with --workload payments, one that may differ between requests, replies and lists, such as a trace id (repeatable)',
     ),
   ),
   unordered: toggle('--unordered', 'with --workload convergence: lists are sets, so their order does not matter'),
@@ -172,9 +172,14 @@ export const CHECK_OPTIONS = {
   dot: text('--dot <file>', 'with --isolation: write the most significant cycle as a Graphviz graph'),
   claim: text('--claim <system>', 'check every guarantee that a system claims, on a history from one of its runs'),
   format: text('--format <name>', `one of ${FORMATS.join(', ')} (default: detected from the content)`),
+  encoding: text('--encoding <name>', 'the encoding of the file, such as windows-1252 or utf-16le (default: utf-8)'),
+  dateOrder: text(
+    '--date-order <order>',
+    'dmy or mdy, for dates such as 03/05/2024 (default: the only order that fits)',
+  ),
   timeUnit: text(
     '--time-unit <unit>',
-    `unit of numeric timestamps: ${TIME_UNITS.join(', ')} (default: inferred from the first timestamps)`,
+    `unit of numeric timestamps: ${TIME_UNITS.join(', ')}, where d is for the serial dates of spreadsheets (default: inferred from the first timestamps)`,
   ),
   map: repeated(
     text(
@@ -194,6 +199,7 @@ export const CHECK_OPTIONS = {
     'reject the file, instead of renumbering it, if its indices have gaps or a client continues after an info result',
   ),
   sort: toggle('--sort', 'sort the operations by time; use this for concatenated logs'),
+  fileOrder: toggle('--file-order', 'the operations happened in the order of the file, whatever their times say'),
   follow: toggle(
     '--follow',
     'check a file as it grows, until the first violation, Ctrl-C, --pid or --idle-timeout (see docs/how-to/online.md)',

@@ -1,4 +1,4 @@
-import type { RecordSink } from '../format.ts';
+import { isComment, isPlainMessage, type RecordSink, type TableOptions } from '../format.ts';
 import { HistoryError } from '../history-error.ts';
 import { LineScanner, NO_MATCH } from '../line-scanner.ts';
 import { forEachLine } from '../lines.ts';
@@ -8,8 +8,18 @@ import { parseJson } from './exact-json.ts';
 const QUOTE = 34;
 
 /** Reads one JSON document from each line. */
-export function readJsonl(chunks: AsyncIterable<Uint8Array>, sink: RecordSink): Promise<void> {
-  return forEachLine(chunks, (text, line, ended) => sink(parseLine(text, line, ended), line));
+export function readJsonl(
+  chunks: AsyncIterable<Uint8Array>,
+  sink: RecordSink,
+  options: TableOptions = {},
+): Promise<void> {
+  let hasStarted = false;
+  return forEachLine(chunks, (text, line, ended) => {
+    // Among the records, a message might be about an operation.
+    if (isComment(text) || (!hasStarted && isPlainMessage(text))) return options.onRemark?.(line);
+    hasStarted = true;
+    sink(parseLine(text, line, ended), line);
+  });
 }
 
 /** @throws HistoryError for a line that is not JSON; a last line without a newline was probably truncated */
@@ -27,10 +37,11 @@ export function parseLine(text: string, line: number, ended: boolean): unknown {
 export const jsonLines: LineFormat = {
   scanner: (pairs) => new JsonLineScanner(pairs),
   parse: parseJson,
-  read: (chunks, usual, sink) =>
+  read: (chunks, usual, sink, options) =>
     readLines(chunks, usual, (text, line, ended) => {
       const content = text.trim();
-      if (content !== '') sink(parseLine(content, line, ended), line);
+      if (isComment(content)) options?.onRemark?.(line);
+      else if (content !== '') sink(parseLine(content, line, ended), line);
     }),
 };
 

@@ -1,0 +1,105 @@
+import Papa from 'papaparse';
+import { HistoryError, locate } from '../history-error.ts';
+import { rejectLongOperation } from '../lines.ts';
+import type { Escaping, Header } from './layout.ts';
+
+/** A quoted cell is its exact text. A bare one is trimmed, and is null if it is empty or spells NULL. */
+export type Cell = string | null;
+
+/** Splits the lines below a header into rows of cells. */
+export class RowSplitter {
+  /** The line on which the next row starts. */
+  line = 1;
+  /** Whether the header's names are in quotes. Its writer then quotes every text, and not only where it must. */
+  quotesAllText = false;
+  readonly #header: Header;
+  readonly #escaping: Escaping;
+  readonly #visit: (cells: Cell[], line: number) => void;
+  #rowsToSkip: number;
+  /** The beginning of a row whose quote is still open. */
+  #pending = '';
+
+  constructor(header: Header, escaping: Escaping, visit: (cells: Cell[], line: number) => void) {
+    this.#header = header;
+    this.#escaping = escaping;
+    this.#visit = visit;
+    this.#rowsToSkip = header.rows;
+  }
+
+  /** @throws HistoryError for a stray quote */
+  take(lines: string, isLast = false): void {
+    const { delimiter, newline } = this.#header;
+    const text = this.#pending + (this.#escaping === 'quotes' ? lines : lines.replace(ESCAPED_SYNTAX, inHex));
+    const fastMode = this.#escaping === 'backslashes' || !text.includes('"');
+    let start = 0;
+    const step = ({ data, errors, meta: { cursor } }: Papa.ParseStepResult<string[]>): void => {
+      const isOpen = errors.length > 0 ? errors[0]!.code === 'MissingQuotes' : text[cursor - 1] !== newline;
+      if (cursor === start || (isOpen && !isLast)) return;
+      const { line } = this;
+      const from = start;
+      for (let at = text.indexOf(newline, start); at >= 0 && at < cursor; at = text.indexOf(newline, at + 1))
+        this.line++;
+      start = cursor;
+      if (errors.length > 0) throw new HistoryError('a quote in this row is not closed, or not doubled', { line });
+      if (--this.#rowsToSkip === 0) this.quotesAllText = text[from] === '"' && /"\s*$/.test(text.slice(from, cursor));
+      if (this.#rowsToSkip >= 0) return;
+      try {
+        this.#visit(this.#cellsOf(data, fastMode ? '' : text, from), line);
+      } catch (error) {
+        throw locate(error, { line });
+      }
+    };
+    Papa.parse<string[]>(text, { delimiter, newline, fastMode, step });
+    this.#pending = text.slice(start);
+    rejectLongOperation(this.#pending.length, { line: this.line });
+  }
+
+  /** The parser doesn't say which cells were quoted, so this follows them through the text of their row. */
+  #cellsOf(parsed: Cell[], text: string, start: number): Cell[] {
+    for (let i = 0, at = start; i < parsed.length; i++) {
+      const cell = parsed[i]!;
+      const isQuoted = at < text.length && text[at] === '"';
+      if (isQuoted) at = text.indexOf(this.#header.delimiter, at + quotedLength(cell)) + 1;
+      else at += cell.length + 1;
+      const content = isQuoted ? cell : this.#bare(cell);
+      parsed[i] = this.#escaping === 'quotes' || content === null ? content : content.replace(ESCAPE, unescaped);
+    }
+    return parsed;
+  }
+
+  #bare(cell: string): Cell {
+    // A database pads no cell.
+    const text = this.#escaping === 'backslashes' ? cell.replace(/\r$/, '') : cell.trim();
+    const isNull = text === '' || text === 'null' || text === 'NULL' || text === '\\N';
+    // R writes NA.
+    return isNull || (this.quotesAllText && text === 'NA') ? null : text;
+  }
+}
+
+function quotedLength(cell: string): number {
+  let length = cell.length + 2;
+  for (let at = cell.indexOf('"'); at >= 0; at = cell.indexOf('"', at + 1)) length++;
+  return length;
+}
+
+/** The parser knows no backslashes, so these escapes are hidden from it as `\x22` and the like. */
+const ESCAPED_SYNTAX = /\\([\\",;|\t\n])/g;
+const ESCAPE = /\\(x[\da-f]{2}|.)/g;
+const CONTROLS: Readonly<Record<string, string>> = {
+  0: '\0',
+  b: '\b',
+  f: '\f',
+  n: '\n',
+  r: '\r',
+  t: '\t',
+  v: '\v',
+  Z: '\x1a',
+};
+
+function inHex(_: string, character: string): string {
+  return `\\x${character.charCodeAt(0).toString(16).padStart(2, '0')}`;
+}
+
+function unescaped(_: string, code: string): string {
+  return code.length === 1 ? (CONTROLS[code] ?? code) : String.fromCharCode(parseInt(code.slice(1), 16));
+}

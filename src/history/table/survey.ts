@@ -1,0 +1,150 @@
+// A cell has no type, so a first pass over all rows gives one to each column.
+import { DateOrders } from '../dates.ts';
+import type { TableOptions } from '../format.ts';
+import { outcomeOfWord } from '../outcome-words.ts';
+import { BOOLEAN, type ColumnType, DECIMAL_COMMA, GROUPED, JSON_OBJECT, LIKE_JSON } from './cells.ts';
+import { NUMBER, PRICE, SMALL_INTEGER, TIME_FIELDS } from './cells.ts';
+import type { Cell } from './split-rows.ts';
+
+/** In these, a number keeps its meaning beside words, as a client's does beside `nemesis`. */
+const NEVER_TEXT = /^(?:index|time|call|return|process|type|f|error|node|final\?|amount|status|.*Timestamp)$/;
+
+/** Columns whose cells are compared with those of another column, and so must have its type. */
+const TYPED_LIKE: ReadonlyMap<string, string> = new Map([
+  ['result', 'value'],
+  ['value.to', 'value.from'],
+  ['charge', 'idempotencyKey'],
+]);
+
+/** A number or a string in JSON, with the name of its field if it has one. */
+const JSON_SCALAR = /(?:"([^"\\]*)"\s*:\s*)?(?:(-?\d[\d.]*)|"((?:[^"\\]|\\.)*)")/g;
+
+type Kind = 'number' | 'word' | 'letter' | 'outcome' | 'price' | 'list' | 'object';
+
+interface Column {
+  readonly name: string;
+  readonly field: string;
+  readonly isTime: boolean;
+  readonly kinds: Set<Kind>;
+  /** The kinds of the cells that clients have sent. A reply may be a word, such as `OK`, beside values of any type. */
+  readonly sent: Set<Kind>;
+  readonly signs: Set<string>;
+}
+
+/** Collects what the cells of a table are like. */
+export class Survey {
+  rows = 0;
+  readonly #columns: readonly Column[];
+  readonly #options: TableOptions;
+  readonly #dates = new DateOrders();
+  /** The positions of the columns `f` and, if an operation has two rows, `type`. */
+  readonly #f: number;
+  readonly #type: number;
+  readonly #operations = new Set<string>();
+  /** What the JSON cells have under each name. The items of lists are under `value`. */
+  readonly #inJson = { numbers: new Set<string>(), digits: new Set<string>(), letters: new Set<string>() };
+  #hasBareNull = false;
+
+  constructor(names: readonly string[], fields: readonly string[], options: TableOptions) {
+    this.#columns = fields.map((field, i) => {
+      const isTime = TIME_FIELDS.includes(field);
+      return { name: names[i]!, field, isTime, kinds: new Set(), sent: new Set(), signs: new Set() };
+    });
+    this.#options = options;
+    this.#f = fields.indexOf('f');
+    this.#type = fields.includes('call') ? -1 : fields.indexOf('type');
+  }
+
+  add(cells: readonly Cell[]): void {
+    this.rows++;
+    const f = this.#wordAt(cells, this.#f);
+    const isSent = f !== 'read' && f !== 'get' && (this.#type < 0 || this.#wordAt(cells, this.#type) === 'invoke');
+    if (f === 'append' || f === 'get') this.#operations.add(f);
+    for (let i = 0; i < this.#columns.length; i++) {
+      const column = this.#columns[i]!;
+      const cell = cells[i] ?? null;
+      if (cell === null) this.#hasBareNull = true;
+      else if (column.isTime) this.#dates.add(cell);
+      else if (cell !== '' && i !== this.#f && i !== this.#type) {
+        const kind = this.#kindOf(cell, column);
+        if (kind === undefined) continue;
+        column.kinds.add(kind);
+        if (column.field === 'value' ? isSent : column.field !== 'result') column.sent.add(kind);
+      }
+    }
+  }
+
+  /** Whether the words of outcomes in `result` are no values, and whether that column has nothing else. */
+  outcomesInResults(): 'none' | 'some' | 'all' {
+    const kindsOf = (field: string) => this.#columns.find((column) => column.field === field)?.kinds;
+    const results = kindsOf('result');
+    if (results?.has('outcome') !== true || kindsOf('value')?.has('outcome') === true) return 'none';
+    return results.size === 1 ? 'all' : 'some';
+  }
+
+  /**
+   * @param quotesAllText see `RowSplitter.quotesAllText`
+   * @param isWhole false if more rows may follow
+   * @throws HistoryError if the dates can be read in two ways
+   */
+  typeOf(position: number, quotesAllText: boolean, isWhole: boolean): ColumnType {
+    const { field, isTime, kinds } = this.#columns[position]!;
+    const group = TYPED_LIKE.get(field) ?? field;
+    const columns = this.#columns.filter((other) => (TYPED_LIKE.get(other.field) ?? other.field) === group);
+    const has = (kind: Kind): boolean => columns.some((column) => column.kinds.has(kind));
+    const sent = (kind: Kind): boolean => columns.some((column) => column.sent.has(kind));
+    const isInJson = (names: ReadonlySet<string>): boolean =>
+      names.has(group) || columns.some(({ name }) => names.has(name));
+    const { numbers, digits, letters } = this.#inJson;
+
+    const hasWords = sent('word') || sent('outcome');
+    // Appending builds either a list or a text, and `get` shows which.
+    const isAppendedText = group === 'value' && this.#operations.size === 2 && !has('list');
+    const isLikeText = isInJson(digits) || (hasWords && sent('number')) || isAppendedText;
+    const hasLetters = isInJson(letters) || (hasWords && sent('letter'));
+    const [sign, otherSign] = new Set(columns.flatMap(({ signs }) => [...signs]));
+    const isData = !NEVER_TEXT.test(field);
+    return {
+      isText: isData && isLikeText && !isInJson(numbers),
+      hasShortBooleans: !hasLetters && kinds.has('letter') && !['key', 'process', 'node'].includes(field),
+      hasArrays: !has('object'),
+      requiresJson: group === 'value' && !hasWords,
+      // A writer that quotes every text and leaves nothing bare has no other way to write null.
+      hasEmptyText: isData && (this.#hasBareNull || !quotesAllText),
+      sign: otherSign === undefined && !hasWords && !sent('number') ? sign : undefined,
+      dateOrder: isTime ? (this.#options.dateOrder ?? this.#dates.order(isWhole)) : undefined,
+    };
+  }
+
+  #wordAt(cells: readonly Cell[], position: number): string {
+    const word = position < 0 ? '' : (cells[position] ?? '');
+    return this.#options.names?.words?.get(word) ?? word;
+  }
+
+  #kindOf(cell: string, column: Column): Kind | undefined {
+    if (SMALL_INTEGER.test(cell)) return 'number';
+    if (LIKE_JSON.test(cell)) {
+      this.#addJson(cell);
+      return JSON_OBJECT.test(cell) ? 'object' : cell.startsWith('"') ? undefined : 'list';
+    }
+    if (cell === 't' || cell === 'f') return 'letter';
+    if (BOOLEAN.test(cell)) return undefined;
+    if (NUMBER.test(cell) || DECIMAL_COMMA.test(cell) || GROUPED.test(cell)) return 'number';
+    const price = PRICE.exec(cell);
+    if (price === null) return outcomeOfWord(cell) === undefined ? 'word' : 'outcome';
+    column.signs.add(price[1] ?? price[2]!);
+    return 'price';
+  }
+
+  #addJson(cell: string): void {
+    // The elements of PostgreSQL's arrays have no types either.
+    if (cell.startsWith('{') && !JSON_OBJECT.test(cell)) return;
+    const { numbers, digits, letters } = this.#inJson;
+    // Most lists have only numbers, and then the first one has told everything.
+    if (numbers.has('value') && !cell.includes('"')) return;
+    for (const [, name = 'value', number, text] of cell.matchAll(JSON_SCALAR))
+      if (number !== undefined) numbers.add(name);
+      else if (text === 't' || text === 'f') letters.add(name);
+      else if (NUMBER.test(text!)) digits.add(name);
+  }
+}
