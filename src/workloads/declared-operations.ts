@@ -2,11 +2,13 @@ import { withAssumptions } from '../checkers/core/assumptions.ts';
 import type { Guarantee, HistoryFile } from '../checkers/core/guarantee.ts';
 import { type IncrementalCheck, overriding } from '../checkers/core/online/incremental-check.ts';
 import { adviceOnName } from '../checkers/core/operations/names.ts';
+import type { Verdict } from '../checkers/core/verdict.ts';
 import { specsWith } from '../checkers/linearizability/specs/catalog.ts';
 import { assume } from '../history/assumption.ts';
 import { History } from '../history/history.ts';
 import { HistoryError, show } from '../history/history-error.ts';
 import type { Operation } from '../history/operation.generated.ts';
+import { withLongestCalls } from '../history/time-order.ts';
 import { UnknownNameError } from '../support/unknown-name-error.ts';
 import type { Workload } from './workload.ts';
 
@@ -19,7 +21,7 @@ export interface Selection {
   readonly accepts: ((invoke: Operation) => boolean) | undefined;
   /** Advice on an unknown operation, besides renaming it. */
   readonly alternative: string;
-  /** Whether the guarantees treat the order of a completion-only history as real-time order. */
+  /** Whether the guarantees depend on real time, which a history without invocations lacks. */
   readonly assumesOrder: boolean;
 }
 
@@ -55,7 +57,7 @@ export function withDeclaredOperations(workload: Workload, selection: Selection)
     return {
       history:
         excluded.size === 0 ? all : new History(operations.filter(admits), { approximateTime: true, hasRealTime }),
-      assumed: [...describeExcluded(excluded), ...(assumesOrder && !hasRealTime ? [ORDER_OF_FILE] : [])],
+      assumed: describeExcluded(excluded),
     };
   };
   const validating = (file: HistoryFile): HistoryFile => ({
@@ -67,7 +69,8 @@ export function withDeclaredOperations(workload: Workload, selection: Selection)
     ...guarantee,
     check(all) {
       const { history, assumed } = all.view(select);
-      return withAssumptions(check(history), assumed.map(assume.declared));
+      const verdict = withAssumptions(check(history), assumed.map(assume.declared));
+      return assumesOrder && !history.hasRealTime ? withoutRealTime(verdict, history, check) : verdict;
     },
     ...(checkFile && fs === undefined && { checkFile: (file) => checkFile(validating(file)) }),
     ...(online && { online: { ...online, start: () => filterCalls(online.start(), admits) } }),
@@ -75,7 +78,20 @@ export function withDeclaredOperations(workload: Workload, selection: Selection)
   return { ...workload, guarantees: workload.guarantees.map(restrict) };
 }
 
-const ORDER_OF_FILE = 'the operations ran one at a time in file order, because the file has no invocations';
+/**
+ * A history without invocations is read as if its operations ran one at a time. What holds even then would hold for longer
+ * calls too, but a violation may be nothing but an overlap.
+ */
+function withoutRealTime(verdict: Verdict, history: History, check: Guarantee['check']): Verdict {
+  const clients = new Set(history.invocations.map(({ invoke }) => invoke['client'] ?? `client ${invoke.process}`));
+  const mayBeOverlap = verdict.verdict === 'violated' && clients.size > 1;
+  const guess = assume.guessed(
+    'the operations, which have no invocations, ran one at a time',
+    'Record the invocations, or declare the order of the file with --file-order (`sorted: false`)',
+    mayBeOverlap ? check(withLongestCalls(history)).verdict : verdict.verdict,
+  );
+  return withAssumptions(verdict, [guess]);
+}
 
 function describeExcluded(names: ReadonlySet<string>): readonly string[] {
   return [...names].map((f) => `the excluded operation ${f} changed nothing`);

@@ -12,6 +12,9 @@ import { type Observation, observationsOf, type Order, orderOf, splitByType } fr
 
 const PRECEDES = 1;
 
+/** Calls can only be compared in time if this gives the same for them. */
+type ClockOf = (call: Invocation) => unknown;
+
 /** Explains why `first` must precede `second`, or returns undefined if nothing forces that order. */
 type Reason = (first: Invocation, second: Invocation) => Sentence | undefined;
 
@@ -49,9 +52,12 @@ function checkMonotonic(history: History): Verdict {
     return regular;
   });
   const order = orderOf(byKey.flat());
+  // Without invocations, only the calls of one client have an order.
+  const clockOf: ClockOf = ({ invoke }) => (history.hasRealTime ? 0 : (invoke['client'] ?? `client ${invoke.process}`));
   let increases = 0;
   for (const observations of byKey) {
-    for (const [highest, later] of withHighestBefore(observations, order)) {
+    const timelines = [...Map.groupBy(observations, ({ call }) => clockOf(call)).values()];
+    for (const [highest, later] of timelines.flatMap((own) => [...withHighestBefore(own, order)])) {
       if (order(highest, later) < 0) increases++;
       if (order(highest, later) <= 0) continue;
       findings.add('non-monotonic', () => ({
@@ -65,7 +71,7 @@ function checkMonotonic(history: History): Verdict {
         findings.add('duplicate-value', () => sentence`${describe(again)}, and so did ${issued[i - 1]!.call}.`);
   }
   // Look for cycles only across keys. A cycle on one key would already have been reported above, as a simpler pair.
-  const cycle = byKey.length > 1 && findings.counts.size === 0 ? findCycle(calls, byKey, order) : undefined;
+  const cycle = byKey.length > 1 && findings.counts.size === 0 ? findCycle(calls, byKey, order, clockOf) : undefined;
   if (cycle !== undefined) findings.add('monotonic-cycle', () => cycle);
   const untested = increases === 0 ? 'no value increased from one operation to a later one' : undefined;
   return findings.verdict({ values: all.length, increases }, untested);
@@ -97,8 +103,9 @@ function findCycle(
   calls: readonly Invocation[],
   byKey: readonly (readonly Observation[])[],
   order: Order,
+  clockOf: ClockOf,
 ): Omit<Anomaly, 'kind'> | undefined {
-  const graph = precedenceGraph(calls, byKey, order);
+  const graph = precedenceGraph(calls, byKey, order, clockOf);
   const { of } = findComponents(graph);
   for (const start of calls.keys()) {
     const successors = graph.targets.subarray(graph.offsets[start], graph.offsets[start + 1]);
@@ -107,7 +114,7 @@ function findCycle(
     const path = new PathFinder(graph).find(next, start, PRECEDES, { stepsLeft: Infinity }, { within: of })!;
     const byCall = Map.groupBy(byKey.flat(), ({ call }) => call);
     const why: Reason = (first, second) =>
-      isAcknowledgedBefore(first, second)
+      clockOf(first) === clockOf(second) && isAcknowledgedBefore(first, second)
         ? sentence`${first} completed before ${second} began`
         : compareResults(byCall.get(first) ?? [], byCall.get(second) ?? [], order);
     const cycle = shorten(
@@ -129,6 +136,7 @@ function precedenceGraph(
   calls: readonly Invocation[],
   byKey: readonly (readonly Observation[])[],
   order: Order,
+  clockOf: ClockOf,
 ): Graph {
   const nodes = new Map(calls.map((call, node) => [call, node]));
   const edges = new EdgeList();
@@ -143,7 +151,8 @@ function precedenceGraph(
     nodeCount += sorted.length;
   };
   const byCompletion = calls.toSorted((a, b) => acknowledgedAt(a) - acknowledgedAt(b)).map((call) => ({ call }));
-  addChain(byCompletion, (a, b) => isAcknowledgedBefore(a.call, b.call));
+  for (const timeline of Map.groupBy(byCompletion, ({ call }) => clockOf(call)).values())
+    addChain(timeline, (a, b) => isAcknowledgedBefore(a.call, b.call));
   for (const observations of byKey) addChain(observations.toSorted(order), (a, b) => order(a, b) < 0);
   return buildGraph(nodeCount, edges);
 }

@@ -211,7 +211,8 @@ export function workloadNamed(name: string, options: WorkloadOptions = {}): Work
       alternative: entry.options.includes('fs')
         ? 'To skip operations that change nothing, list the others with --only (`fs`). --workload convergence accepts any update.'
         : 'Omit --workload to check only the transactions.',
-      assumesOrder: options.isolation === undefined,
+      // Like an isolation level, `monotonic` knows what it can check without real time.
+      assumesOrder: options.isolation === undefined && entry.name !== 'monotonic',
     },
   );
 }
