@@ -18,6 +18,8 @@ export interface FileModule {
   readonly isBundled?: boolean;
   /** Whether the file defines one reference system. It then stands for a `systems` list of only that system. */
   readonly isModel?: boolean;
+  /** Whether the user has named it beside the last module. Its systems then run by default too, and keep it as their source. */
+  readonly isBesideLast?: boolean;
   /** The flags that change the module's tests. Plans record them. */
   readonly options?: RecordedOptions;
 }
@@ -83,9 +85,19 @@ export async function catalogOf(modules: readonly Module[], loader?: TestLoader)
   const loaded: Exports[] = [];
   for (const module of modules) loaded.push(await loadModule(asFileModule(module), loader));
   const byName = new Map(loaded.flatMap(({ systems }) => systems).map((system) => [system.name, system]));
-  const { defaults = [], variants = new Map<string, System>(), arrays } = loaded.at(-1) ?? {};
+  const { variants = new Map<string, System>(), arrays } = loaded.at(-1) ?? {};
   const source = sourceOf(modules.at(-1), [...byName.values()]);
   for (const [name, system] of byName) byName.set(name, { ...system, source });
+  const named = modules
+    .map((module, i) => ({ module: asFileModule(module), ...loaded[i]! }))
+    .filter(({ module }, i) => module.isBesideLast === true || i === modules.length - 1);
+  refuseSameNames(named);
+  const others = named.slice(0, -1);
+  for (const { module, systems } of others) {
+    const own = sourceOf(module, systems);
+    for (const system of systems) byName.set(system.name, { ...system, source: own });
+  }
+  const defaults = named.flatMap((one) => one.defaults);
   const withSource = ({ name }: System): System => byName.get(name)!;
   return {
     systems: [...byName.values()],
@@ -93,8 +105,21 @@ export async function catalogOf(modules: readonly Module[], loader?: TestLoader)
     variants: new Map([...variants].map(([name, system]) => [name, withSource(system)])),
     arrays,
     modules,
-    source,
+    source: source && others.length > 0 ? { ...source, otherModules: others.map(({ module }) => module.file) } : source,
   };
+}
+
+/** One system would silently replace the other. */
+function refuseSameNames(named: readonly (Exports & { readonly module: FileModule })[]): void {
+  const files = new Map<string, string>();
+  for (const { module, systems } of named)
+    for (const { name } of systems) {
+      if (files.has(name))
+        throw new ModuleError(
+          `${files.get(name)} and ${module.file} both export a system named "${name}"; rename one.`,
+        );
+      files.set(name, module.file);
+    }
 }
 
 function sourceOf(module: Module | undefined, systems: readonly System[]): CodeSource | undefined {
@@ -151,15 +176,17 @@ function isDefinedSystem(value: unknown): value is System {
 }
 
 /**
- * The named systems, each once, or the defaults if there are no names. The path of the last module stands for the
+ * The named systems, each once, or the defaults if there are no names. The path of a module stands for its
  * defaults.
  *
  * @throws UnknownNameError for an unknown system; ModuleError if there are neither names nor defaults
  */
 export function selectSystems({ systems, defaults, modules }: Catalog, names: readonly string[]): readonly System[] {
-  const last = modules.at(-1);
-  const file = typeof last === 'object' ? last.file : last;
-  const select = (name: string): readonly System[] => (name === file ? defaults : [systemNamed(systems, name)]);
+  const files = modules.map((module) => asFileModule(module).file);
+  const select = (name: string): readonly System[] =>
+    files.includes(name)
+      ? defaults.filter(({ source }) => (source?.module ?? name) === name)
+      : [systemNamed(systems, name)];
   if (names.length > 0) return [...new Set(names.flatMap(select))];
   if (defaults.length === 0) throw new ModuleError('no system runs by default; name one, or pass --module FILE.');
   return defaults;

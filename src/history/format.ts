@@ -146,7 +146,9 @@ function hasPreamble(text: string): boolean {
   const end = text.startsWith('{') ? -1 : text.search(/^\{\s*".*\}\s*$/m);
   if (end <= 0) return false;
   const lines = text.slice(0, end).split('\n');
-  return lines.every((line) => line.trim() === '' || isComment(line) || isPlainMessage(line));
+  return lines.every(
+    (line) => line.trim() === '' || isComment(line) || (isPlainMessage(line) && !TABLE_HEADER.test(line)),
+  );
 }
 
 /** Whether a file begins as dbcop's `history.bincode` does: with small 64-bit little-endian integers. */

@@ -10,9 +10,10 @@ export function caseCommand({ source }: HasSource, command: 'replay' | 'shrink' 
 
 /** A command for the user to type, with the flags that name and change the code under test. */
 export function commandLine({ source }: HasSource, parts: readonly string[]): string {
-  const { module, bin, options = {} } = source ?? {};
+  const { module, otherModules = [], bin, options = {} } = source ?? {};
   const args = bin === undefined || bin.args.length === 0 ? [] : ['--', ...bin.args.map(quoted)];
-  const code = bin ? ['--bin', shellWord(bin.path), ...args] : module ? ['--module', shellWord(module)] : [];
+  const modules = module ? [...otherModules, module].flatMap((file) => ['--module', shellWord(file)]) : [];
+  const code = bin ? ['--bin', shellWord(bin.path), ...args] : modules;
   return ['npx capcheck', ...parts, ...flagWords(options).map(quoted), ...code].join(' ');
 }
 

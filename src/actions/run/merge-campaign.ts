@@ -3,6 +3,7 @@ import type { Catalog } from '../../definition/catalog.ts';
 import type { Terminal } from '../../report/terminal.ts';
 import { findResults, readResultsFile, resultsPath } from '../../search/campaign/earlier-results.ts';
 import { mergeResults } from '../../search/campaign/results-file.ts';
+import { isOfEarlierRelease } from '../../search/cases/code-version.ts';
 import { UsageError } from '../../support/errors.ts';
 import { prepareDirectory } from '../../support/prepare-directory.ts';
 import { finish } from './finish.ts';
@@ -30,8 +31,21 @@ export async function mergeCampaign(
   for (const part of [first, ...others]) part.close();
   const file = readResultsFile(catalog, path);
   const ended = file.count === file.numbers.total ? 'complete' : 'incomplete';
+  const { codeVersion } = file.head;
+  const isEarlier = isOfEarlierRelease(codeVersion);
+  if (isEarlier)
+    terminal.err(
+      `capcheck: these results are from code version ${codeVersion}. Their seeds may now give other runs, so none is repeated.\n`,
+    );
   try {
-    const finished = { systems: catalog.systems, results: file, directory: out, shrink };
+    // After the deadline, failures are reported as they were stored.
+    const finished = {
+      systems: catalog.systems,
+      results: file,
+      directory: out,
+      shrink,
+      ...(isEarlier && { deadline: 0 }),
+    };
     return (await finish({ ...finished, ended }, reporters, terminal)).code;
   } finally {
     file.close();

@@ -8,15 +8,15 @@ import { FIELDS, type ForeignNames } from '../../history/rename-fields.ts';
 import type { Fields } from '../../history/text/values.ts';
 import { usualField } from '../../history/usual-names.ts';
 
-/** Names for one operation. A check has at most one of each line, or else means the first. */
+/** Names for one operation. If a check has several of a line, the first is meant. */
 const SYNONYMS: readonly (readonly string[])[] = [
   'read get select load fetch r list smembers',
   'write put set update store upsert w',
   'cas compareandset compareandswap',
   'add insert sadd increment incr incrby inc',
   'delete remove del srem',
-  'enqueue push lpush rpush produce',
-  'dequeue pop lpop rpop consume',
+  'enqueue lpush rpush produce',
+  'dequeue lpop rpop consume',
   'acquire lock',
   'release unlock',
   'charge pay payment',

@@ -59,7 +59,9 @@ export const LIVE: CommandDefinition<'seeds' | 'live' | 'bail'> = {
 async function describeMachine({ args, flags, given, terminal }: CommandInput): Promise<number> {
   const others = (Object.keys(given) as OptionName[]).filter((name) => !DOCTOR_NAMES.includes(name));
   refuseFlags(given, others, 'cannot be used with --doctor, which does not run the test');
-  const source = args[0] ?? flags.module;
+  const [source, another] = [...args, ...(flags.module ?? [])];
+  if (another !== undefined)
+    throw new UsageError(`--doctor takes one file or store, but found ${source} and ${another}.`);
   const { variant } = flags;
   if (source === undefined && variant !== undefined)
     throw new UsageError(

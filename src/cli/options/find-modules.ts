@@ -16,6 +16,8 @@ export interface WantedCode {
   readonly bundled: URL;
   /** The path of the user's module. */
   readonly file: string | undefined;
+  /** The paths of further modules, which are loaded before it. */
+  readonly otherFiles?: readonly string[];
   /** Names of systems and stores, or the path again. */
   readonly names: readonly string[];
   /** Whether to load all reference systems even if one is named, as a scenario, guarantee or canary may be of another. */
@@ -29,14 +31,16 @@ export interface WantedCode {
  * @throws UsageError or UnknownNameError for a live run of anything but one file or store
  */
 export function findModules(
-  { bundled, file, names: given, needsAll }: WantedCode,
+  { bundled, file, otherFiles = [], names: given, needsAll }: WantedCode,
   changes: Pick<TestModule, 'isLive' | 'overrides' | 'options'>,
 ): readonly (string | TestModule)[] {
   // The catalog would treat a URL as bundled code.
-  if (file?.startsWith('file:')) throw new UsageError(`expected a file path, not the URL ${file}.`);
+  const url = [...otherFiles, file].find((one) => one?.startsWith('file:'));
+  if (url !== undefined) throw new UsageError(`expected a file path, not the URL ${url}.`);
+  const others = otherFiles.map((other) => ({ ...changes, file: other, isBesideLast: true }));
   // Loading the bundled systems takes longer than a run, and a command that names only a file cannot mean them.
-  if (file && given.length > 0 && given.every(isSourceFile)) return [{ ...changes, file }];
-  if (file) return [bundled.href, { ...changes, file }];
+  if (file && given.length > 0 && given.every(isSourceFile)) return [...others, { ...changes, file }];
+  if (file) return [bundled.href, ...others, { ...changes, file }];
   const own = { ...changes, isBundled: true };
   const names = [...new Set(given.map((name) => name.split('/')[0]!))];
   const stores = names.flatMap((name) => {

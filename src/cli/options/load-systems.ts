@@ -44,16 +44,19 @@ const DEFAULT_IDS: readonly string[] = ['n1', 'n2', 'n3', 'n4', 'n5'];
 /**
  * Returns the loader of a command.
  *
- * @throws UsageError if the command line names more than one file or program
+ * @throws UsageError if the command line names more than one of files, stores and a program
  */
 export function createLoader(typed: TypedFlags, code: NamedCode): LoadCatalog {
-  const { module: option, bin } = parseFlags(typed);
-  const [module, other] = new Set([...code.names.filter(isSourceFile), ...(option === undefined ? [] : [option])]);
-  if (other !== undefined) throw new UsageError(`only one file can be loaded, but found ${module} and ${other}.`);
-  if (bin !== undefined && module !== undefined)
-    throw new UsageError(`--bin and ${module} both specify a system; remove one.`);
-  const store = module !== undefined && SIMULATED_STORES.has(module) ? [module] : [];
-  const file = store.length > 0 ? undefined : (module ?? process.env['CAPCHECK_MODULE']);
+  const { module: option = [], bin } = parseFlags(typed);
+  // A file among the arguments goes last, so that `--variant` selects among its exports.
+  const named = [...new Set([...option, ...code.names.filter(isSourceFile)])];
+  if (bin !== undefined && named.length > 0)
+    throw new UsageError(`--bin and ${named[0]} both specify a system; remove one.`);
+  const store = named.filter((name) => SIMULATED_STORES.has(name));
+  const otherFiles = named.filter((name) => !SIMULATED_STORES.has(name));
+  const file = named.length > 0 ? otherFiles.pop() : process.env['CAPCHECK_MODULE'];
+  if (file !== undefined && store.length > 0)
+    throw new UsageError(`--module takes files or stores, but found ${file} and ${store[0]}.`);
   const modulesOfCase = ({ path, plan, engines }: CaseToLoad): readonly (string | TestModule)[] => {
     const options = readRecorded(path, plan);
     const [name = ''] = plan.system.split('/');
@@ -61,7 +64,7 @@ export function createLoader(typed: TypedFlags, code: NamedCode): LoadCatalog {
     // If the user didn't pass the case's code, load nothing. `validateCase` will then explain which flag is missing.
     if ((options['workload'] !== undefined) !== (bin !== undefined)) return [];
     if (options['live'] === true && !file && bin === undefined && !isStore) return [];
-    return chooseModules(options, bin, { ...code, file, names: [plan.system], engines });
+    return chooseModules(options, bin, { ...code, file, otherFiles, names: [plan.system], engines });
   };
   const catalogs = new Map<string, Catalog>();
   return async (changes = {}) => {
@@ -70,7 +73,7 @@ export function createLoader(typed: TypedFlags, code: NamedCode): LoadCatalog {
         ? modulesOfCase(changes)
         : chooseModules(recordFlags(changes.flags ?? typed), bin, {
             ...code,
-            file: changes.file ?? file,
+            ...(changes.file === undefined ? { file, otherFiles } : { file: changes.file }),
             names: [...code.names, ...store],
             needsAll: (typed.scenario ?? typed.guarantee ?? typed.canary) !== undefined,
           });

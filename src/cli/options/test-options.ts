@@ -13,9 +13,11 @@ const MAX_CLIENTS = 10_000;
  */
 export const CODE_OPTIONS = {
   ...inGroup('Systems and faults:', {
-    module: text(
-      '--module <file>',
-      'a JavaScript or TypeScript file that exports tests or systems, or a bundled store',
+    module: repeated(
+      text(
+        '--module <file>',
+        'a JavaScript or TypeScript file that exports tests or systems, or a bundled store (repeatable)',
+      ),
     ),
   }),
   ...inGroup('Programs, as in Maelstrom:', {

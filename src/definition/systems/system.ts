@@ -122,6 +122,8 @@ export interface Timing {
 export interface CodeSource {
   /** The path of the user's module, as it was typed. */
   readonly module?: string;
+  /** In the source of a catalog: the further modules that the user has named. */
+  readonly otherModules?: readonly string[];
   /** `--bin` and the arguments after `--`, as they were typed. */
   readonly bin?: { readonly path: string; readonly args: readonly string[] };
   /** The flags that change or define the test. */

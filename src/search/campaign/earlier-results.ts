@@ -7,7 +7,7 @@ import type { Run } from '../../definition/run.ts';
 import { capabilitiesOf, isExact, systemNamed } from '../../definition/systems/look-up.ts';
 import type { System } from '../../definition/systems/system.ts';
 import { UsageError } from '../../support/errors.ts';
-import { codeVersion, withoutTestIdentity } from '../cases/code-version.ts';
+import { codeVersion, isOfEarlierRelease, withoutTestIdentity } from '../cases/code-version.ts';
 import { describeChanges, loadedCodeOf, withSameLoadedFiles } from '../cases/environment.ts';
 import { drawPlan } from '../plans/draw-plan.ts';
 import { execute } from '../plans/run-plan.ts';
@@ -23,12 +23,13 @@ export function findResults(given: string): string {
 }
 
 /**
- * Opens a results file for reading.
+ * Opens a results file for reading. Unlike a campaign that is resumed, it may be of an earlier release.
  *
- * @throws UsageError for results of another code version; ResultsFileError for an invalid file
+ * @throws UsageError for other results of another code version; ResultsFileError for an invalid file
  */
 export function readResultsFile(catalog: Catalog, path: string): ResultsFile {
-  return ofThisCode(catalog, ResultsFile.read(path));
+  const file = ResultsFile.read(path);
+  return isOfEarlierRelease(file.head.codeVersion) ? file : ofThisCode(catalog, file);
 }
 
 /**

@@ -27,9 +27,10 @@ const hashes = new Map<CodeSource | undefined, string>();
  * hash is appended. Under the same code version, the same request produces the same digest and verdicts.
  */
 export function codeVersion({ source }: HasSource): string {
-  const { module, codeHashes = [], options = {} } = source ?? {};
+  const { module, otherModules = [], codeHashes = [], options = {} } = source ?? {};
   const key = module === undefined ? undefined : source;
-  const version = hashes.get(key) ?? `${readManifest().version}+${hashCode(fileURLToPath(CODE_ROOT), module)}`;
+  const version =
+    hashes.get(key) ?? `${readManifest().version}+${hashCode(fileURLToPath(CODE_ROOT), module, otherModules)}`;
   hashes.set(key, version);
   const identity = [...codeHashes, ...Object.entries(options)];
   if (identity.length === 0) return version;
@@ -41,9 +42,14 @@ export function withoutTestIdentity(version: string): string {
   return version.replace(/(\+\w+)\.\w+$/, '$1');
 }
 
-/** Hashes all code below `root`, and `module` with its sources. */
-export function hashCode(root: string, module?: string): string {
-  return hashPackage(root, module ? [...sourcesOf(module)] : []).slice(0, HASH_LENGTH);
+/** Whether a code version is of an earlier release of capcheck. It then can't tell whether the test has changed too. */
+export function isOfEarlierRelease(version: string): boolean {
+  return version.split('+')[0]!.localeCompare(readManifest().version, 'en', { numeric: true }) < 0;
+}
+
+/** Hashes all code below `root`, and the modules with their sources. */
+export function hashCode(root: string, module?: string, others: readonly string[] = []): string {
+  return hashPackage(root, module ? [...others, module].flatMap(sourcesOf) : []).slice(0, HASH_LENGTH);
 }
 
 /**

@@ -14,7 +14,7 @@ import type { Terminal } from '../../../report/terminal.ts';
 import { composeHead } from '../../../search/campaign/compose-head.ts';
 import { MemoryResults } from '../../../search/campaign/memory-results.ts';
 import { readJson } from '../../../search/cases/case-file.ts';
-import { codeVersion } from '../../../search/cases/code-version.ts';
+import { codeVersion, isOfEarlierRelease } from '../../../search/cases/code-version.ts';
 import { type PackedRun, packRun, parseRun } from '../../../search/cases/confirm-failure.ts';
 import { settingOf } from '../../../search/plans/setting.ts';
 import { UsageError } from '../../../support/errors.ts';
@@ -81,7 +81,7 @@ export function readShards(paths: readonly string[]): readonly SavedShard[] {
 /**
  * Merges all shards' trials into one run in `out`, without starting the service. It can't pass if a shard is missing.
  *
- * @throws UsageError unless all shards come from the same test, with the current code and baseline
+ * @throws UsageError unless all shards come from the same test, with the current baseline, and with the current code or that of one earlier release
  */
 export async function mergeShards(
   catalog: Catalog,
@@ -89,7 +89,10 @@ export async function mergeShards(
   out: string,
   terminal: Terminal,
 ): Promise<Finished> {
-  const { plan } = shards[0]!.run;
+  const {
+    codeVersion: stored,
+    run: { plan },
+  } = shards[0]!;
   const system = catalog.systems.find(({ name }) => name === plan.system);
   if (system === undefined)
     throw new UsageError(`the shards belong to the test ${plan.system}; pass the test file with --module.`);
@@ -100,13 +103,16 @@ export async function mergeShards(
   );
   for (const index of missing) terminal.err(`capcheck: the results of shard ${index}/${of} are missing.\n`);
   for (const { path, run } of shards) if (run.ending) terminal.err(`capcheck: the shard in ${path} did not finish.\n`);
+  if (isOfEarlierRelease(stored))
+    terminal.err(`capcheck: these trials are from code version ${stored}, and don't show later changes to the test.\n`);
   const joined = joinRuns(
     shards.map(({ run }) => run),
     'shard',
   );
   const merged = { ...catalog, systems: [{ ...system, runner: { ...system.runner, run: () => joined } }] };
   const setting = settingOf(requestOf({ ...plan, operations: 0 }));
-  const results = new MemoryResults(composeHead(catalog, [setting], { first: plan.seed, last: plan.seed }));
+  const head = composeHead(catalog, [setting], { first: plan.seed, last: plan.seed });
+  const results = new MemoryResults(isOfEarlierRelease(stored) ? { ...head, codeVersion: stored } : head);
   const finished = await performRuns(merged, results, { out }, terminal);
   return missing.length === 0 ? finished : { ...finished, ended: 'incomplete' };
 }
@@ -123,7 +129,7 @@ function checkShard(shard: SavedShard, all: readonly SavedShard[], system: Syste
     throw new UsageError(
       `the verdict of ${path} depends on secrets that its trials lack; run the test without --shard.`,
     );
-  if (shard.codeVersion !== codeVersion(system))
+  if (shard.codeVersion !== (isOfEarlierRelease(first.codeVersion) ? first.codeVersion : codeVersion(system)))
     throw new UsageError(
       `${path} comes from a different version of the test or of capcheck; merge it in the checkout that produced it.`,
     );
