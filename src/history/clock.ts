@@ -158,7 +158,7 @@ function inNanos(number: number | bigint, unit: TimeUnit, recorded: unknown): In
 }
 
 function billionthsOf(fraction: string): bigint {
-  return BigInt(fraction.slice(0, 9).padEnd(9, '0'));
+  return BigInt(Number(fraction.slice(0, 9)) * 10 ** Math.max(0, 9 - fraction.length));
 }
 
 function numberOf(time: unknown): number | bigint | undefined {

@@ -40,15 +40,27 @@ function parseText(text: string): ParsedDate | undefined {
   const [, year, month, day, shown, minute, second = 0, fraction = '', half, zone, sign, hours = 0, minutes = 0] =
     match;
   const hour = half === undefined ? shown! : (Number(shown) % 12) + (/p/i.test(half) ? 12 : 0);
-  const midnight = Date.UTC(Number(year), Number(month) - 1, Number(day));
-  // A day that doesn't exist falls into another month.
-  if (new Date(midnight).getUTCMonth() !== Number(month) - 1) return undefined;
+  const midnight = midnightOf(Number(year), Number(month), Number(day));
+  if (midnight === undefined) return undefined;
   const offset = (sign === '-' ? -1 : 1) * secondsOf(hours, minutes, 0);
   return {
     seconds: midnight / 1000 + secondsOf(hour, minute!, second) - offset,
     fraction,
     hasZone: zone !== undefined,
   };
+}
+
+/** Most dates of a file are on the day of the one before. */
+let lastDay: { readonly code: number; readonly midnight: number | undefined } = { code: 0, midnight: undefined };
+
+function midnightOf(year: number, month: number, day: number): number | undefined {
+  const code = 10_000 * year + 100 * month + day;
+  if (code !== lastDay.code) {
+    const midnight = Date.UTC(year, month - 1, day);
+    // A day that doesn't exist falls into another month.
+    lastDay = { code, midnight: new Date(midnight).getUTCMonth() === month - 1 ? midnight : undefined };
+  }
+  return lastDay.midnight;
 }
 
 function secondsOf(hours: string | number, minutes: string | 0, seconds: string | 0): number {
@@ -84,6 +96,7 @@ export class DateOrders {
   #example = '';
 
   add(text: string): void {
+    if (text[1] !== '/' && text[2] !== '/' && text[1] !== '-' && text[2] !== '-') return;
     const [, first, mark = '.', second, year] = YEAR_LAST.exec(text) ?? [];
     if (mark === '.') return;
     this.#firsts.add(Number(first));

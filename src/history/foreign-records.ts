@@ -185,8 +185,8 @@ export class ForeignRecords {
     const known = fieldNamesOf(given, this.#names);
     const isTranslated = words !== undefined || known !== undefined;
     this.#unused.noteRecord(given);
-    if (!isTranslated && 'value' in given && isType(given['type']) && this.#options.ignoreFields === undefined)
-      return given;
+    if (!isTranslated && isType(given['type']) && this.#options.ignoreFields === undefined)
+      return 'value' in given ? given : this.#payments.rename(given, false);
     const renamed = known === undefined ? { ...given } : renameFields(given, known);
     if (isTranslated) this.#translate(renamed);
     if (known === PORCUPINE_FIELDS) return interpretKeyValue(renamed);

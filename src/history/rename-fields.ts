@@ -191,8 +191,8 @@ export class PaymentRenamer {
    */
   rename(record: Fields, isStored: boolean): Fields {
     const { f, type } = record;
-    const isList = Object.values<unknown>(LIST_OF).includes(f);
-    if (!isList && !Object.hasOwn(LIST_OF, String(f))) return record;
+    const isList = f === LIST_OF.charge || f === LIST_OF.refund;
+    if (!isList && f !== 'charge' && f !== 'refund') return record;
     // A flat log has the fields of the payment next to those of the operation.
     const paths = [...((record['value'] ?? null) === null ? this.#ofFlatRecords : this.#fields)];
     if (isStored && paths.every((pair) => !pair.includes('id'))) paths.push(['id', 'id']);

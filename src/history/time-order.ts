@@ -12,7 +12,7 @@ export interface TimedEvent {
   readonly line: number;
   readonly at: Instant;
   /** Set if the value is a result, which a logger may have wrapped as `{ value: 3 }`. */
-  readonly mayBeWrapped?: true;
+  readonly mayBeWrapped?: true | undefined;
 }
 
 interface PairedEvent extends TimedEvent {
@@ -51,11 +51,16 @@ export function orderEvents(events: readonly TimedEvent[], isClientIrrelevant: b
     if (isCall(event)) latest.set(event.record['process'], event);
     const invocation = latest.get(event.record['process']);
     const isNote = mayBeNote(event.record) && event.record['f'] !== invocation?.record['f'];
-    return { ...event, invocation: isNote ? undefined : invocation };
+    const { record, line, at, mayBeWrapped } = event;
+    return { record, line, at, mayBeWrapped, invocation: isNote ? undefined : invocation };
   });
   paired.sort((a, b) => byTime(a, b) || byTime(a.invocation ?? a, b.invocation ?? b));
-  const instants = [...Map.groupBy(paired, ({ at }) => at).values()];
-  const ordered = instants.flatMap((tied) => (tied.length === 1 ? tied : callsFirst(tied, isClientIrrelevant)));
+  const ordered: PairedEvent[] = [];
+  for (let start = 0, end = 1; start < paired.length; start = end++) {
+    while (end < paired.length && byTime(paired[start]!, paired[end]!) === 0) end++;
+    if (end === start + 1) ordered.push(paired[start]!);
+    else for (const event of callsFirst(paired.slice(start, end), isClientIrrelevant)) ordered.push(event);
+  }
   return isClientIrrelevant ? onFreeProcesses(ordered) : ordered;
 }
 

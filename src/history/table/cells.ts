@@ -22,7 +22,6 @@ export interface ColumnType {
 
 export const TIME_FIELDS: readonly string[] = ['time', 'call', 'return'];
 
-export const SMALL_INTEGER: RegExp = /^(?:0|-?[1-9]\d{0,14})$/;
 export const NUMBER: RegExp = /^-?(?:0|[1-9]\d*)(?:\.\d+)?(?:e[+-]?\d{1,2})?$/i;
 /** Semicolons separate the cells where a comma separates the decimals. */
 export const DECIMAL_COMMA: RegExp = /^-?(?:\d+|\d{1,3}(?:\.\d{3})+),\d+$/;
@@ -35,6 +34,8 @@ export const LIKE_JSON: RegExp = /^\s*["[{]/;
 /** An object of JSON begins with a name and a colon. */
 export const JSON_OBJECT: RegExp = /^\s*\{\s*"(?:[^"\\]|\\.)*"\s*:/;
 
+/** No number, boolean or null begins with one of these letters. */
+const PLAIN_WORD = /^[a-eg-mo-su-z]/i;
 /** No currency with a sign has three decimals. */
 const THOUSANDS = /^-?\d{1,3}(?:[.,]\d{3})+$/;
 /** Spreadsheets save an integer of twelve digits or more in this form. */
@@ -45,7 +46,22 @@ const MAX_EXACT_LENGTH = 16;
 const ELEMENT_OR_BRACE = /"(?:[^"\\]|\\.)*"|[^\s"{},:][^"{},]*|[{}]/gs;
 
 /** A column with this many different cells is not worth remembering. */
-const MAX_WORDS = 64;
+const MAX_WORDS = 12;
+
+const ZERO = 48;
+
+/** The value of the commonest kind of cell: up to fifteen digits, without a leading zero. Otherwise -1. */
+export function countIn(cell: string): number {
+  const { length } = cell;
+  if (length === 0 || length >= MAX_EXACT_LENGTH || (length > 1 && cell.charCodeAt(0) === ZERO)) return -1;
+  let count = 0;
+  for (let i = 0; i < length; i++) {
+    const digit = cell.charCodeAt(i) - ZERO;
+    if (digit < 0 || digit > 9) return -1;
+    count = 10 * count + digit;
+  }
+  return count;
+}
 
 /** Reads the cells of one column. */
 export class CellReader {
@@ -55,8 +71,10 @@ export class CellReader {
   readonly #type: ColumnType;
   readonly #hasDecimalCommas: boolean;
   readonly #isTime: boolean;
-  /** The values of the first few cells that are not lists or objects. Most columns repeat a few. */
-  readonly #words = new Map<string, unknown>();
+  readonly #hasCounts: boolean;
+  /** The first few cells that are not lists or objects, and their values. Most columns repeat a few. */
+  readonly #words: string[] = [];
+  readonly #values: unknown[] = [];
   /** The decimal separator of its numbers so far. */
   #separator: string | undefined;
 
@@ -64,25 +82,31 @@ export class CellReader {
     this.name = name;
     this.field = field;
     this.#type = type;
+    this.#hasCounts = !type.isText && field !== 'final?';
     this.#hasDecimalCommas = delimiter === ';' || type.sign !== undefined;
     this.#isTime = TIME_FIELDS.includes(field) || field.endsWith('Timestamp');
   }
 
   /** @throws HistoryError for a number that is rounded or ambiguous, or a value that is broken JSON */
   read(cell: string): unknown {
-    if (this.#words.size === MAX_WORDS) return this.#valueOf(cell);
-    const known = this.#words.get(cell);
-    if (known !== undefined) return known;
+    const count = this.#hasCounts ? countIn(cell) : -1;
+    if (count >= 0) return count;
+    // Comparing with a few words is quicker than hashing a new string.
+    const known = this.#words.length === MAX_WORDS ? -1 : this.#words.indexOf(cell);
+    if (known >= 0) return this.#values[known];
     const value = this.#valueOf(cell);
-    if (value === null || typeof value !== 'object') this.#words.set(cell, value);
+    if (this.#words.length < MAX_WORDS && (value === null || typeof value !== 'object')) {
+      this.#words.push(cell);
+      this.#values.push(value);
+    }
     return value;
   }
 
   #valueOf(cell: string): unknown {
-    const { isText, hasEmptyText, dateOrder } = this.#type;
+    const { hasEmptyText, dateOrder } = this.#type;
     if (this.field === 'final?' && /^[tf01]$/.test(cell)) return /[t1]/.test(cell);
-    if (!isText && SMALL_INTEGER.test(cell)) return Number(cell);
     if (LIKE_JSON.test(cell)) return this.#collectionOf(cell);
+    if (PLAIN_WORD.test(cell)) return cell;
     if (!hasEmptyText && /^(?:|null|NULL|\\N)$/.test(cell)) return null;
     return this.#scalarOf(dateOrder === undefined ? cell : withYearFirst(cell, dateOrder));
   }

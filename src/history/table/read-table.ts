@@ -2,14 +2,11 @@
 import type { RecordSink, TableOptions } from '../format.ts';
 import { HistoryError } from '../history-error.ts';
 import { decodeText, rejectLongOperation } from '../lines.ts';
-import { outcomeOfWord } from '../outcome-words.ts';
-import { CellReader } from './cells.ts';
+import { outcomeFieldNamed, outcomeOfWord } from '../outcome-words.ts';
+import { CellReader, countIn } from './cells.ts';
 import { findEscaping, findHeader, type Header } from './layout.ts';
 import { type Cell, RowSplitter } from './split-rows.ts';
 import { Survey } from './survey.ts';
-
-/** These fields mean something by being there without a value: no return, no error, and no previous value. */
-const NULLABLE = ['return', 'error', 'result'];
 
 /** A row of sums has none of these fields. */
 const OF_OPERATIONS = ['time', 'call', 'process', 'type', 'f', 'idempotencyKey'];
@@ -89,6 +86,8 @@ function kindOfRow(
   names: readonly string[],
   fields: readonly string[],
 ): 'record' | 'blank' | 'remark' {
+  // Most rows are decided by their first cell.
+  if (cells[0] && countIn(cells[0]) >= 0) return 'record';
   if (cells.every((cell, i) => !cell || cell === names[i])) return 'blank';
   const first = cells.find(Boolean)!;
   if (cells.length === 1 && /^\(\d+ rows?\)$/.test(first)) return 'blank';
@@ -110,9 +109,14 @@ function recordOf(cells: readonly Cell[], columns: readonly CellReader[]): Recor
     // Pandas and R write row numbers into a column without a name.
     if (column === undefined || column.name === '') continue;
     const value = cell === null ? null : column.read(cell!);
-    if (value !== null || NULLABLE.includes(column.field)) record[column.name] = value;
+    if (value !== null || isNullable(column)) record[column.name] = value;
     // A name in --map is no typo just because its column is empty.
     else if (column.name !== column.field) record[column.name] = undefined;
   }
   return record;
+}
+
+/** These fields mean something by being there without a value: no return, no error, no previous value, and no outcome. */
+function isNullable({ field }: CellReader): boolean {
+  return field === 'return' || field === 'error' || field === 'result' || outcomeFieldNamed(field) !== undefined;
 }

@@ -30,9 +30,11 @@ export class RowSplitter {
   take(lines: string, isLast = false): void {
     const { delimiter, newline } = this.#header;
     const text = this.#pending + (this.#escaping === 'quotes' ? lines : lines.replace(ESCAPED_SYNTAX, inHex));
-    const fastMode = this.#escaping === 'backslashes' || !text.includes('"');
+    // This mode ignores quotes. Despite its name, it is the slower one.
+    const fastMode = this.#escaping === 'backslashes';
+    const quotedText = fastMode || !text.includes('"') ? '' : text;
     let start = 0;
-    const step = ({ data, errors, meta: { cursor } }: Papa.ParseStepResult<string[]>): void => {
+    const step = ({ data, errors, meta: { cursor } }: Papa.ParseStepResult<string[][]>): void => {
       const isOpen = errors.length > 0 ? errors[0]!.code === 'MissingQuotes' : text[cursor - 1] !== newline;
       if (cursor === start || (isOpen && !isLast)) return;
       const { line } = this;
@@ -44,12 +46,13 @@ export class RowSplitter {
       if (--this.#rowsToSkip === 0) this.quotesAllText = text[from] === '"' && /"\s*$/.test(text.slice(from, cursor));
       if (this.#rowsToSkip >= 0) return;
       try {
-        this.#visit(this.#cellsOf(data, fastMode ? '' : text, from), line);
+        this.#visit(this.#cellsOf(data[0]!, quotedText, from), line);
       } catch (error) {
         throw locate(error, { line });
       }
     };
-    Papa.parse<string[]>(text, { delimiter, newline, fastMode, step });
+    // `Papa.parse` would wrap each step in options that are not needed here, and take a tenth longer.
+    new Papa.Parser({ delimiter, newline, fastMode, step }).parse(text, 0, false);
     this.#pending = text.slice(start);
     rejectLongOperation(this.#pending.length, { line: this.line });
   }
@@ -68,6 +71,8 @@ export class RowSplitter {
   }
 
   #bare(cell: string): Cell {
+    // Most cells begin and end with a digit or a letter that rules out both padding and NULL.
+    if (cell.length > 0 && isPlain(cell.charCodeAt(0)) && isPlain(cell.charCodeAt(cell.length - 1))) return cell;
     // A database pads no cell.
     const text = this.#escaping === 'backslashes' ? cell.replace(/\r$/, '') : cell.trim();
     const isNull = text === '' || text === 'null' || text === 'NULL' || text === '\\N';
@@ -75,6 +80,12 @@ export class RowSplitter {
     return isNull || (this.quotesAllText && text === 'NA') ? null : text;
   }
 }
+
+function isPlain(code: number): boolean {
+  return (code >= 0x30 && code <= 0x39) || (code >= 0x61 && code <= 0x7a && code !== LETTER_N);
+}
+
+const LETTER_N = 0x6e;
 
 function quotedLength(cell: string): number {
   let length = cell.length + 2;

@@ -3,7 +3,7 @@ import { DateOrders } from '../dates.ts';
 import type { TableOptions } from '../format.ts';
 import { outcomeOfWord } from '../outcome-words.ts';
 import { BOOLEAN, type ColumnType, DECIMAL_COMMA, GROUPED, JSON_OBJECT, LIKE_JSON } from './cells.ts';
-import { NUMBER, PRICE, SMALL_INTEGER, TIME_FIELDS } from './cells.ts';
+import { countIn, NUMBER, PRICE, TIME_FIELDS } from './cells.ts';
 import type { Cell } from './split-rows.ts';
 
 /** In these, a number keeps its meaning beside words, as a client's does beside `nemesis`. */
@@ -19,15 +19,21 @@ const TYPED_LIKE: ReadonlyMap<string, string> = new Map([
 /** A number or a string in JSON, with the name of its field if it has one. */
 const JSON_SCALAR = /(?:"([^"\\]*)"\s*:\s*)?(?:(-?\d[\d.]*)|"((?:[^"\\]|\\.)*)")/g;
 
-type Kind = 'number' | 'word' | 'letter' | 'outcome' | 'price' | 'list' | 'object';
+/** The kinds of cells, as bits of a set. A letter is `t` or `f`, and an outcome a word such as `OK`. */
+const KINDS = { neutral: 0, number: 1, word: 2, letter: 4, outcome: 8, price: 16, list: 32, object: 64 } as const;
+
+type Kind = keyof typeof KINDS;
 
 interface Column {
   readonly name: string;
   readonly field: string;
   readonly isTime: boolean;
-  readonly kinds: Set<Kind>;
+  /** False if no cell can change how another is read. */
+  readonly isTyped: boolean;
+  readonly hasValues: boolean;
+  kinds: number;
   /** The kinds of the cells that clients have sent. A reply may be a word, such as `OK`, beside values of any type. */
-  readonly sent: Set<Kind>;
+  sent: number;
   readonly signs: Set<string>;
 }
 
@@ -40,7 +46,8 @@ export class Survey {
   /** The positions of the columns `f` and, if an operation has two rows, `type`. */
   readonly #f: number;
   readonly #type: number;
-  readonly #operations = new Set<string>();
+  #hasAppends = false;
+  #hasGets = false;
   /** What the JSON cells have under each name. The items of lists are under `value`. */
   readonly #inJson = { numbers: new Set<string>(), digits: new Set<string>(), letters: new Set<string>() };
   #hasBareNull = false;
@@ -48,7 +55,17 @@ export class Survey {
   constructor(names: readonly string[], fields: readonly string[], options: TableOptions) {
     this.#columns = fields.map((field, i) => {
       const isTime = TIME_FIELDS.includes(field);
-      return { name: names[i]!, field, isTime, kinds: new Set(), sent: new Set(), signs: new Set() };
+      const isTyped = !['index', 'process', 'type', 'f', 'node'].includes(field);
+      return {
+        name: names[i]!,
+        field,
+        isTime,
+        isTyped,
+        hasValues: field === 'value' || field === 'result',
+        kinds: 0,
+        sent: 0,
+        signs: new Set(),
+      };
     });
     this.#options = options;
     this.#f = fields.indexOf('f');
@@ -59,27 +76,27 @@ export class Survey {
     this.rows++;
     const f = this.#wordAt(cells, this.#f);
     const isSent = f !== 'read' && f !== 'get' && (this.#type < 0 || this.#wordAt(cells, this.#type) === 'invoke');
-    if (f === 'append' || f === 'get') this.#operations.add(f);
+    this.#hasAppends ||= f === 'append';
+    this.#hasGets ||= f === 'get';
     for (let i = 0; i < this.#columns.length; i++) {
       const column = this.#columns[i]!;
       const cell = cells[i] ?? null;
       if (cell === null) this.#hasBareNull = true;
       else if (column.isTime) this.#dates.add(cell);
-      else if (cell !== '' && i !== this.#f && i !== this.#type) {
+      else if (column.isTyped && cell !== '') {
         const kind = this.#kindOf(cell, column);
-        if (kind === undefined) continue;
-        column.kinds.add(kind);
-        if (column.field === 'value' ? isSent : column.field !== 'result') column.sent.add(kind);
+        column.kinds |= kind;
+        if (!column.hasValues || (isSent && column.field === 'value')) column.sent |= kind;
       }
     }
   }
 
   /** Whether the words of outcomes in `result` are no values, and whether that column has nothing else. */
   outcomesInResults(): 'none' | 'some' | 'all' {
-    const kindsOf = (field: string) => this.#columns.find((column) => column.field === field)?.kinds;
+    const kindsOf = (field: string) => this.#columns.find((column) => column.field === field)?.kinds ?? 0;
     const results = kindsOf('result');
-    if (results?.has('outcome') !== true || kindsOf('value')?.has('outcome') === true) return 'none';
-    return results.size === 1 ? 'all' : 'some';
+    if ((results & KINDS.outcome) === 0 || (kindsOf('value') & KINDS.outcome) !== 0) return 'none';
+    return results === KINDS.outcome ? 'all' : 'some';
   }
 
   /**
@@ -88,25 +105,25 @@ export class Survey {
    * @throws HistoryError if the dates can be read in two ways
    */
   typeOf(position: number, quotesAllText: boolean, isWhole: boolean): ColumnType {
-    const { field, isTime, kinds } = this.#columns[position]!;
+    const { field, isTime } = this.#columns[position]!;
     const group = TYPED_LIKE.get(field) ?? field;
     const columns = this.#columns.filter((other) => (TYPED_LIKE.get(other.field) ?? other.field) === group);
-    const has = (kind: Kind): boolean => columns.some((column) => column.kinds.has(kind));
-    const sent = (kind: Kind): boolean => columns.some((column) => column.sent.has(kind));
+    const has = (kind: Kind): boolean => columns.some((column) => (column.kinds & KINDS[kind]) !== 0);
+    const sent = (kind: Kind): boolean => columns.some((column) => (column.sent & KINDS[kind]) !== 0);
     const isInJson = (names: ReadonlySet<string>): boolean =>
       names.has(group) || columns.some(({ name }) => names.has(name));
     const { numbers, digits, letters } = this.#inJson;
 
     const hasWords = sent('word') || sent('outcome');
     // Appending builds either a list or a text, and `get` shows which.
-    const isAppendedText = group === 'value' && this.#operations.size === 2 && !has('list');
+    const isAppendedText = group === 'value' && this.#hasAppends && this.#hasGets && !has('list');
     const isLikeText = isInJson(digits) || (hasWords && sent('number')) || isAppendedText;
     const hasLetters = isInJson(letters) || (hasWords && sent('letter'));
     const [sign, otherSign] = new Set(columns.flatMap(({ signs }) => [...signs]));
     const isData = !NEVER_TEXT.test(field);
     return {
       isText: isData && isLikeText && !isInJson(numbers),
-      hasShortBooleans: !hasLetters && kinds.has('letter') && !['key', 'process', 'node'].includes(field),
+      hasShortBooleans: !hasLetters && has('letter') && field !== 'key',
       hasArrays: !has('object'),
       requiresJson: group === 'value' && !hasWords,
       // A writer that quotes every text and leaves nothing bare has no other way to write null.
@@ -121,19 +138,21 @@ export class Survey {
     return this.#options.names?.words?.get(word) ?? word;
   }
 
-  #kindOf(cell: string, column: Column): Kind | undefined {
-    if (SMALL_INTEGER.test(cell)) return 'number';
+  #kindOf(cell: string, column: Column): number {
+    if (countIn(cell) >= 0) return KINDS.number;
     if (LIKE_JSON.test(cell)) {
       this.#addJson(cell);
-      return JSON_OBJECT.test(cell) ? 'object' : cell.startsWith('"') ? undefined : 'list';
+      return JSON_OBJECT.test(cell) ? KINDS.object : cell.startsWith('"') ? KINDS.neutral : KINDS.list;
     }
-    if (cell === 't' || cell === 'f') return 'letter';
-    if (BOOLEAN.test(cell)) return undefined;
-    if (NUMBER.test(cell) || DECIMAL_COMMA.test(cell) || GROUPED.test(cell)) return 'number';
+    if (cell === 't' || cell === 'f') return KINDS.letter;
+    // Only the words in values and results must be told apart.
+    if ((column.kinds & KINDS.word) !== 0 && !column.hasValues && cell > '@') return KINDS.word;
+    if (BOOLEAN.test(cell)) return KINDS.neutral;
+    if (NUMBER.test(cell) || DECIMAL_COMMA.test(cell) || GROUPED.test(cell)) return KINDS.number;
     const price = PRICE.exec(cell);
-    if (price === null) return outcomeOfWord(cell) === undefined ? 'word' : 'outcome';
+    if (price === null) return outcomeOfWord(cell) === undefined ? KINDS.word : KINDS.outcome;
     column.signs.add(price[1] ?? price[2]!);
-    return 'price';
+    return KINDS.price;
   }
 
   #addJson(cell: string): void {
