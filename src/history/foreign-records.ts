@@ -1,13 +1,12 @@
 import { isPlainObject } from './canonical.ts';
 import { type Instant, isNearStart, nanosBetween, TimeParser, type TimeUnit } from './clock.ts';
-import { errorName, errorNames } from './error-names.ts';
 import { isEtcdOperation } from './etcd/requests.ts';
 import { EtcdTransactions } from './etcd/transactions.ts';
 import type { RecordSink, TableOptions } from './format.ts';
 import { HistoryError, locate, show } from './history-error.ts';
 import { mayBeNote } from './notes.ts';
 import { isTransaction } from './operation.ts';
-import { isUnanswered, type OutcomeField, outcomeFieldNamed, outcomeIn } from './outcome-words.ts';
+import { isNoError, RecordOutcomes } from './record-outcomes.ts';
 import { LIST_OF, PAYMENT_FIELDS } from './payment-names.ts';
 import { StoredCharges } from './stored-charges.ts';
 import { FIELDS, type ForeignNames, PaymentRenamer, renameFields, UnusedNames } from './rename-fields.ts';
@@ -73,7 +72,8 @@ export class ForeignRecords {
    * clients, unless `sorted` is false.
    */
   hasRealTime = true;
-  readonly unread: UnreadFields = new UnreadFields();
+  readonly outcomes: RecordOutcomes;
+  readonly unread: UnreadFields;
   readonly charges: StoredCharges = new StoredCharges();
   /** See `inTimeOrder`. */
   readonly early: Map<number, number> = new Map();
@@ -82,15 +82,12 @@ export class ForeignRecords {
   readonly #names: ForeignNames;
   readonly #payments: PaymentRenamer;
   #sorted: boolean;
-  readonly #definiteErrors: readonly string[];
   readonly #isClientIrrelevant: boolean;
   /** The name of each client's last invoked operation, used when a completion omits it. */
   readonly #invoked = new Map<unknown, unknown>();
   readonly #etcd = new EtcdTransactions();
   readonly #times: TimeParser;
   readonly #unused: UnusedNames;
-  /** What the field that becomes `type` says, by its name in the file. */
-  readonly #typeField: OutcomeField;
   /** Events that must be sorted before they are passed on. */
   readonly #events: TimedEvent[] = [];
   #first: Instant | undefined;
@@ -109,14 +106,13 @@ export class ForeignRecords {
     const { names = {}, timeUnit = 'ns', sorted = false, isClientIrrelevant = false, definiteErrors = [] } = options;
     this.#options = options;
     this.#times = new TimeParser(timeUnit, options.dateOrder);
-    this.#definiteErrors = definiteErrors.map(errorName);
+    this.outcomes = new RecordOutcomes(options, definiteErrors);
+    this.unread = new UnreadFields(this.outcomes.fields);
     this.#sink = sink;
     const ofRecords = [...(names.fields ?? [])].filter(([, ours]) => !PAYMENT_FIELDS.includes(ours));
     this.#names = { ...names, ...(names.fields && { fields: new Map(ofRecords) }) };
     this.#unused = new UnusedNames(this.#names, options.ignoreFields);
     this.#payments = new PaymentRenamer(names.fields, names.words);
-    const [typeName = 'type'] = ofRecords.find(([, ours]) => ours === 'type') ?? [];
-    this.#typeField = outcomeFieldNamed(typeName) ?? 'status';
     this.#sorted = sorted;
     this.#isClientIrrelevant = isClientIrrelevant;
   }
@@ -194,8 +190,8 @@ export class ForeignRecords {
     if (isStored) this.charges.complete(renamed, line);
     // A type that the user has called `ok` may only mean that a reply came.
     const isStated = isType(renamed['type']) && (renamed['type'] !== 'ok' || words === undefined);
-    if (!isStated) this.#readOutcome(renamed);
-    if (isTranslated && renamed['type'] === 'ok') renamed['type'] = this.#outcomeOf(renamed['error']);
+    if (!isStated) this.outcomes.read(renamed);
+    if (isTranslated && renamed['type'] === 'ok') renamed['type'] = this.outcomes.ofError(renamed['error']);
     const record = 'value' in given && !isTranslated ? renamed : this.#payments.rename(renamed, isStored);
     return this.#options.ignoreFields?.reduce((rest, name) => this.#without(rest, name), record) ?? record;
   }
@@ -207,31 +203,6 @@ export class ForeignRecords {
     if (!Object.hasOwn(LIST_OF, String(record['f']))) return rest;
     this.#unused.allowIgnored();
     return ignored === undefined || !isPlainObject(value) ? rest : { ...rest, value: { ...value, [name]: ignored } };
-  }
-
-  /** Sets the type from a usual word in it, or from a field with a usual name, such as `status`. */
-  #readOutcome(record: Record<string, unknown>): void {
-    const { names, ignoreFields } = this.#options;
-    const isPayment = Object.hasOwn(LIST_OF, String(record['f']));
-    const hasOtherWord = (record['type'] ?? 'ok') !== 'ok';
-    for (const name in record) {
-      const isWord = name === 'type' && hasOtherWord;
-      const field = isWord ? this.#typeField : hasOtherWord ? undefined : outcomeFieldNamed(name);
-      if (field === undefined || ignoreFields?.includes(name) === true) continue;
-      const content = record[name] ?? null;
-      const word = names?.words?.get(String(content)) ?? content;
-      const stated = content === null ? (field === 'failure' ? 'ok' : 'info') : outcomeIn(field, word);
-      // The status of a payment has more meanings, such as `pending`, which its checks know.
-      const isOfPayment = isPayment && (names?.fields?.get(name) ?? name) === 'status';
-      if (stated === undefined || (isOfPayment && (stated !== 'info' || content === null))) continue;
-      delete record[name];
-      if (!isWord) this.unread.noteOutcome(name);
-      if (stated !== 'ok' && typeof content !== 'boolean' && isNoError(record['error'])) record['error'] = content;
-      const isOpen = stated === 'info' || (stated === 'fail' && isUnanswered(record['error']));
-      // Of several fields, such as `status` and `success`, the one that promises least counts.
-      if (isWord || (record['type'] ?? 'ok') === 'ok' || stated === 'info')
-        record['type'] = isOpen || stated === 'ok' ? this.#outcomeOf(record['error'] ?? isOpen) : 'fail';
-    }
   }
 
   #translate(renamed: Record<string, unknown>): void {
@@ -254,18 +225,9 @@ export class ForeignRecords {
     }
   }
 
-  /**
-   * Infers a call's outcome from its error. Only errors in `definiteErrors` mean `fail`. Any other error leaves the
-   * outcome unknown.
-   */
-  #outcomeOf(error: unknown): string {
-    if (isNoError(error)) return 'ok';
-    return errorNames(error).some((name) => this.#definiteErrors.includes(name)) ? 'fail' : 'info';
-  }
-
   #splitCall(record: Fields, line: number): void {
     const { call, return: end, result, type, value = null, ...rest }: Record<string, unknown> = record;
-    const outcome = type === undefined ? this.#outcomeOf(rest['error']) : type;
+    const outcome = type === undefined ? this.outcomes.ofError(rest['error']) : type;
     const from = this.#times.parse(call, 'call');
     const isOpen = !isTime(end);
     const to = isOpen ? from : this.#times.parse(end, 'return');
@@ -395,13 +357,6 @@ function hasValueDocument(argument: unknown): boolean {
   return Array.isArray(argument) ? argument.some(hasValueDocument) : valueIn(argument) !== argument;
 }
 
-/** Whether a field for errors says that there was none, as `errno: 0`, the SQLSTATE `00000` and `errors: []` do. */
-function isNoError(error: unknown): boolean {
-  if (isNothing(error) || error === 0) return true;
-  if (typeof error === 'string') return /^(?:0+|-|f|ok|success|none|null|nil|<nil>)$/i.test(error);
-  return (Array.isArray(error) || isPlainObject(error)) && Object.values(error).every(isNoError);
-}
-
 function isNothing(value: unknown): boolean {
   return value === undefined || value === null || value === false || value === '';
 }
@@ -430,5 +385,9 @@ export function mayBeForeign(records: readonly unknown[]): boolean {
     .find(({ process, type }) => typeof process !== 'string' || type !== 'info');
   // If no record has a value, another field may hold it.
   const names = records.filter(isPlainObject).flatMap(Object.keys);
-  return first?.['type'] !== 'invoke' || (!names.includes('value') && names.some((name) => !FIELDS.includes(name)));
+  const hasWrites = records.some((record) => isPlainObject(record) && WRITES.includes(record['f']));
+  return (
+    first?.['type'] !== 'invoke' ||
+    (!names.includes('value') && (hasWrites || names.some((name) => !FIELDS.includes(name))))
+  );
 }

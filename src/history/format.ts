@@ -81,8 +81,8 @@ const OTHER_EXPORTS: readonly (readonly [start: RegExp, problem: string])[] = [
     `is an HTTP archive (HAR). Put each request on a line with: jq -c '.log.entries[] | (.startedDateTime | (.[:19] + "Z" | fromdate) * 1000 + (.[20:23] | tonumber)) as $t | {call: $t, return: ($t + .time), f: .request.method, key: .request.url, value: .request.postData.text, result: .response.content.text, status: .response.status}' FILE`,
   ],
   [
-    /^(?:[^\n{]*\n){0,3}(?:[-+]+\+[-+]+|-\[ RECORD 1 \][-+]*)\r?\n/,
-    `is an aligned table, as psql and mysql print it. Export it with: psql --csv -c 'SELECT …', or mysql --batch -e 'SELECT …'`,
+    /^(?:[^\n{]*\n){0,3}(?:[-+]+\+[-+]+|-+(?: +-+)+ *|[┌╭]─.*|-\[ RECORD 1 \][-+]*)\r?\n/,
+    `is an aligned table, as the shells of databases print it. Export it with: psql --csv -c 'SELECT …', or mysql --batch -e 'SELECT …'`,
   ],
   [
     /^(?:(?:--|\/\*|\\|SET |SELECT ).*\s+)*(?:(?:CREATE|DROP) (?:TABLE|DATABASE|SCHEMA)|INSERT INTO|COPY \S+ \(|PRAGMA |-- \w+ (?:database )?dump)/,

@@ -138,6 +138,7 @@ export const FREE_FORMATS: readonly Format[] = ['jsonl', 'json', 'csv'];
 /** Formats in which a truncated line may still be valid. */
 const FORMATS_WITH_OPEN_LINES: readonly Format[] = ['csv', 'jepsen-text', 'jepsen-log', 'awdit', 'dbcop-text'];
 const NEWLINE = 10;
+const CARRIAGE_RETURN = 13;
 
 async function* watchEnd(
   chunks: AsyncIterable<Uint8Array>,
@@ -148,7 +149,8 @@ async function* watchEnd(
     lastByte = chunk.at(-1) ?? lastByte;
     yield chunk;
   }
-  if (lastByte !== NEWLINE) onIncomplete('the last line is not truncated, although its newline is missing');
+  if (lastByte !== NEWLINE && lastByte !== CARRIAGE_RETURN)
+    onIncomplete('the last line is not truncated, although its newline is missing');
 }
 
 /** Detects the format and the unit of time. Closes the source if that fails. */

@@ -2,7 +2,6 @@
 import { memoized } from '../support/memoized.ts';
 import { errorName } from './error-names.ts';
 import type { Outcome } from './history.ts';
-import { stringifyJson } from './json/exact-json.ts';
 
 /** A bare `error` is `info`, like any error that is not known to be definite. */
 const WORDS: Readonly<Record<Outcome, string>> = {
@@ -36,6 +35,8 @@ export const outcomeFieldNamed: (name: string) => OutcomeField | undefined = mem
 
 /** Undefined if the content is not a usual one. A status of 0 or 1 isn't, since programs and people differ on it. */
 export function outcomeIn(field: OutcomeField, content: unknown): Outcome | undefined {
+  // A call without a status may not have ended.
+  if (content === null) return field === 'failure' ? 'ok' : 'info';
   const text = String(content);
   const isYes = /^(?:true|t|yes|y)$/i.test(text) || (text === '1' && field !== 'status');
   const isNo = /^(?:false|f|no|n)$/i.test(text) || (text === '0' && field !== 'status');
@@ -43,12 +44,4 @@ export function outcomeIn(field: OutcomeField, content: unknown): Outcome | unde
   // In HTTP, a request that timed out or met a server's error may still have taken effect.
   if (/^[245]\d\d$/.test(text)) return text < '300' ? 'ok' : text < '500' && !/408|499/.test(text) ? 'fail' : 'info';
   return outcomeOfWord(content);
-}
-
-/** Whether an error says that the client got no answer. A log may call that a failure, but the outcome is unknown. */
-export function isUnanswered(error: unknown): boolean {
-  const text = typeof error === 'string' ? error : stringifyJson(error);
-  return /time[d ]*-?out|deadline|unknown|unavailable|reset|closed|lost|broken pipe|hang up|\bEOF\b|\b5\d\d\b/i.test(
-    text,
-  );
 }

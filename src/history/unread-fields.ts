@@ -45,14 +45,16 @@ export type FixableGuess = ReaderAssumption & { readonly fix?: Fix };
 export class UnreadFields {
   readonly #fields = new Map<string, Unread>();
   /** The fields that gave an outcome without being mapped. */
-  readonly #outcomes = new Set<string>();
+  readonly #outcomes: ReadonlySet<string>;
   /** The operations that have a value or a result in some record. */
   readonly #withValues = new Set<unknown>();
   readonly #has = { call: false, outcome: false, key: false, time: false };
+  /** The name of a write that had no value. */
+  #write: string | undefined;
   #count = 0;
 
-  noteOutcome(name: string): void {
-    this.#outcomes.add(name);
+  constructor(outcomes: ReadonlySet<string>) {
+    this.#outcomes = outcomes;
   }
 
   add(record: Fields): void {
@@ -60,6 +62,7 @@ export class UnreadFields {
     const has = this.#has;
     this.#count++;
     if (value !== undefined || (result ?? null) !== null) this.#withValues.add(f);
+    else if (f === 'write' || f === 'put') this.#write = f;
     has.call ||= 'call' in record;
     has.outcome ||= type !== undefined || 'error' in record;
     has.key ||= 'key' in record || (typeof value === 'object' && value !== null);
@@ -89,6 +92,7 @@ export class UnreadFields {
   /** @param isOrderDeclared whether the user has said that the file is in order */
   assumptions(isOrderDeclared: boolean): readonly FixableGuess[] {
     const fields = [...this.#fields.values()];
+    const write = this.#write;
     const named = (ours: string): readonly Unread[] => fields.filter(({ name }) => usualField(name) === ours);
     const others = fields.filter(({ name }) => usualField(name) === undefined && !CIRCUMSTANCE.test(errorName(name)));
     const lacking = ({ fs }: Unread): readonly string[] =>
@@ -108,6 +112,7 @@ export class UnreadFields {
     return [
       ...[...this.#outcomes].map((name) => assume.declared(`the field ${show(name)} gives the outcomes`)),
       ...(values ? [guessAbout(values, 'values', isResult ? 'result' : 'value')] : []),
+      ...(values === undefined && write !== undefined && !this.#withValues.has(write) ? [guessNulls(write)] : []),
       ...(key ? [guessAbout(key, 'keys', 'key')] : []),
       ...(time ? [guessAbout(time, 'times', 'time')] : []),
       ...outcomes.map((field) => this.#guessOutcomes(field)),
@@ -160,4 +165,8 @@ function guessAbout({ name }: Unread, what: string, ours: string): FixableGuess 
   const guess = assume.guessed(`the field ${show(name)} does not give the ${what}`, advice, undefined);
   const isUsual = usualField(name) !== undefined;
   return { ...guess, fix: { flags: { map: [pair] }, ...(!isUsual && { condition: `${name} gives the ${what}` }) } };
+}
+
+function guessNulls(f: string): FixableGuess {
+  return assume.guessed(`every ${f} wrote null`, `No ${f} has a value; record it in the field value`, undefined);
 }

@@ -33,14 +33,14 @@ describe('campaign usage errors', () => {
     const [head = '', ...lines] = readFileSync(path, 'utf8').split('\n');
     const version = (JSON.parse(head) as { codeVersion: string }).codeVersion;
     truncateSync(path, 0);
-    appendFileSync(path, [head.replace(version, '0.0.1+other'), ...lines].join('\n'));
+    appendFileSync(path, [head.replace(version, '99.0.0+other'), ...lines].join('\n'));
     for (const args of [
       ['campaign', '--resume'],
       ['merge', 'reports', '--out', 'merged'],
     ]) {
       const { code, err } = await runCliIn(cwd, args);
       expect(code).toBe(254);
-      expect(err).toContain(`has results from code version 0.0.1+other, but this is ${version}`);
+      expect(err).toContain(`has results from code version 99.0.0+other, but this is ${version}`);
     }
     expect(existsSync(join(cwd, 'merged'))).toBe(false);
   });

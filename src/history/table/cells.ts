@@ -24,11 +24,11 @@ export const TIME_FIELDS: readonly string[] = ['time', 'call', 'return'];
 
 export const NUMBER: RegExp = /^-?(?:0|[1-9]\d*)(?:\.\d+)?(?:e[+-]?\d{1,2})?$/i;
 /** Semicolons separate the cells where a comma separates the decimals. */
-export const DECIMAL_COMMA: RegExp = /^-?(?:\d+|\d{1,3}(?:\.\d{3})+),\d+$/;
+export const DECIMAL_COMMA: RegExp = /^-?(?:\d+|\d{1,3}(?:[.\s]\d{3})+),\d+$/;
 /** Without the point, the comma might be a decimal one. */
 export const GROUPED: RegExp = /^-?\d{1,3}(?:,\d{3})+\.\d+$/;
 /** An amount with a currency sign before or after it. */
-export const PRICE: RegExp = /^-?(\p{Sc})\s?-?\d[\d.,]*$|^-?\d[\d.,]*\s?(\p{Sc})$/u;
+export const PRICE: RegExp = /^-?(\p{Sc})\s?-?\d[\d.,\s]*$|^-?\d[\d.,\s]*(\p{Sc})$/u;
 export const BOOLEAN: RegExp = /^(?:true|false)$/i;
 export const LIKE_JSON: RegExp = /^\s*["[{]/;
 /** An object of JSON begins with a name and a colon. */
@@ -117,14 +117,15 @@ export class CellReader {
     if (ROUNDED.test(cell)) throw this.#error(`${cell} has been rounded by a spreadsheet; export the column as text`);
     if (isText) return cell;
     if (sign === undefined || !cell.includes(sign)) return /^[-\d]/.test(cell) ? this.#numberOf(cell) : cell;
-    const amount = cell.replace(sign, '').replace(/\s/, '');
+    const amount = cell.replace(sign, '').replace(/\s/g, '');
     return this.#numberOf(THOUSANDS.test(amount) ? amount.replace(/[.,]/g, '') : amount);
   }
 
   #numberOf(cell: string): unknown {
-    const hasComma = this.#hasDecimalCommas && DECIMAL_COMMA.test(cell);
+    const hasComma =
+      DECIMAL_COMMA.test(cell) && (this.#hasDecimalCommas || (this.field === 'amount' && !THOUSANDS.test(cell)));
     const ungrouped = GROUPED.test(cell) ? cell.replaceAll(',', '') : cell;
-    const text = hasComma ? cell.replaceAll('.', '').replace(',', '.') : ungrouped;
+    const text = hasComma ? cell.replace(/[.\s]/g, '').replace(',', '.') : ungrouped;
     if (!NUMBER.test(text)) return cell;
     if (!text.includes('.')) return parseJson(text);
     const separator = hasComma ? ',' : '.';

@@ -19,6 +19,9 @@ const TYPED_LIKE: ReadonlyMap<string, string> = new Map([
 /** A number or a string in JSON, with the name of its field if it has one. */
 const JSON_SCALAR = /(?:"([^"\\]*)"\s*:\s*)?(?:(-?\d[\d.]*)|"((?:[^"\\]|\\.)*)")/g;
 
+/** Tells JSON from a text such as `[draft] title` by its ends, which is quicker than parsing it. */
+const WHOLE_JSON = /^\s*(?:\[\s*(?:[-\d"[\]{]|null|true|false)(?:.*\])?|\{.*\}|"(?:[^"\\]|\\.)*")\s*$/s;
+
 /** The kinds of cells, as bits of a set. A letter is `t` or `f`, and an outcome a word such as `OK`. */
 const KINDS = { neutral: 0, number: 1, word: 2, letter: 4, outcome: 8, price: 16, list: 32, object: 64 } as const;
 
@@ -141,6 +144,7 @@ export class Survey {
   #kindOf(cell: string, column: Column): number {
     if (countIn(cell) >= 0) return KINDS.number;
     if (LIKE_JSON.test(cell)) {
+      if (!WHOLE_JSON.test(cell)) return KINDS.word;
       this.#addJson(cell);
       return JSON_OBJECT.test(cell) ? KINDS.object : cell.startsWith('"') ? KINDS.neutral : KINDS.list;
     }

@@ -44,6 +44,8 @@ test.each(['hello', '<html>', '#<Object>'])('%j is rejected', (head) => {
 test.each([
   ['little', [0xff, 0xfe, 0x7b, 0x00]],
   ['big', [0xfe, 0xff, 0x00, 0x7b]],
-])('UTF-16 (%s-endian) is rejected by name', (_, bytes) => {
-  expect(errorOf(() => detectFormat(Uint8Array.from(bytes)))).toBe('HistoryError: is UTF-16; expected UTF-8');
+])('UTF-16 (%s-endian) is rejected by name', (end, bytes) => {
+  expect(errorOf(() => detectFormat(Uint8Array.from(bytes)))).toContain(
+    `is UTF-16; save it as UTF-8, or name its encoding, as in --encoding utf-16${end[0]}e`,
+  );
 });

@@ -50,7 +50,7 @@ test('an empty text has no line', async () => {
 test('invalid UTF-8 is rejected with its line', async () => {
   const bytes = Buffer.from([0x61, 0x0a, 0xff, 0xfe, 0x0a]);
   expect(await rejectionOf(forEachLine(streamBytes(bytes, 2), () => undefined))).toBe(
-    'HistoryError: line 2: is not UTF-8',
+    'HistoryError: line 2: is not UTF-8; save it as UTF-8, or name its encoding, as in --encoding windows-1252 (`encoding`)',
   );
 });
 

@@ -41,7 +41,12 @@ describe('an invalid file exits with 254 and reports the location', () => {
       'register',
       'line 1, field "process": 0.5 is not a process; expected an integer (a client) or a string (not a client)',
     ],
-    ['latin.jsonl', Buffer.from(written.replace('write', 'wr\u00eete'), 'latin1'), 'register', 'line 1: is not UTF-8'],
+    [
+      'latin.jsonl',
+      Buffer.from(written.replace('write', 'wr\u00eete'), 'latin1'),
+      'register',
+      /^line 1: is not UTF-8; .* --encoding windows-1252/,
+    ],
     [
       'cut.json',
       '[{"process":0,"type":"invoke","f":"read"},\n{"process":0,',
@@ -68,9 +73,9 @@ describe('an invalid file exits with 254 and reports the location', () => {
     ],
     [
       'type.edn',
-      '{:process 0 :type :done :f :read}',
+      '{:process 0 :type :over :f :read}',
       'register',
-      'line 1, field "type": "done" is not a type; expected invoke, ok, fail or info. To translate it, use --rename done=…',
+      'line 1, field "type": "over" is not a type; expected invoke, ok, fail or info. To translate it, use --rename over=…',
     ],
     [
       'history.txt',
@@ -86,7 +91,7 @@ describe('an invalid file exits with 254 and reports the location', () => {
     ],
     ['table.csv', 'process,type\n0,invoke\n', 'register', /^unknown format; expected one of jsonl, /],
     ['binary.bin', Buffer.from(Array.from({ length: 256 }, (_, i) => i)), 'register', /^unknown format/],
-    ['wide.jsonl', Buffer.from(`\ufeff${written}`, 'utf16le'), 'register', 'is UTF-16; expected UTF-8'],
+    ['wide.jsonl', Buffer.from(`\ufeff${written}`, 'utf16le'), 'register', /^is UTF-16; .* --encoding utf-16le/],
     ['plain.jsonl.gz', written, 'register', 'is not gzip-compressed, although its name ends in .gz'],
     [
       'cut.jsonl.gz',

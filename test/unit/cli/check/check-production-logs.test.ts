@@ -179,10 +179,10 @@ describe('a table', () => {
     expect(await check(content, `--workload bank ${map}`)).toMatchObject({ code });
   });
 
-  test('must quote digits that are appended as text', async () => {
+  test('has digits that are appended as text', async () => {
     const content = (quotes: string) =>
       table('value,result', '0,put,<12>,', '0,append,<3>,', '0,get,,<123>').replaceAll(/[<>]/g, quotes);
-    expect(await check(content(''), '--spec key-value')).toEqual(result(254, 'that is """123"""'));
+    expect(await check(content(''), '--spec key-value')).toEqual(result(0, 'holds'));
     expect(await check(content('"""'), '--spec key-value')).toEqual(result(0, 'holds'));
   });
 

@@ -102,7 +102,12 @@ test("the unit is printed unless the times look like Jepsen's", async () => {
 
 test.each([
   ['h.jsonl', '', ['--time-unit', 'minutes'], 'minutes'],
-  ['h.jsonl', '', ['--time-unit', 'ms', '--no-renumber'], 'cannot be used with --map, --rename, --time-unit or --sort'],
+  [
+    'h.jsonl',
+    '',
+    ['--time-unit', 'ms', '--no-renumber'],
+    'cannot be used with --map, --rename, --time-unit, --date-order or --sort',
+  ],
   ['h.txt', '0\t:invoke\t:read\tnil\n', ['--time-unit', 'ms'], 'does not apply to the format jepsen-text'],
 ])('a time unit that cannot be applied is an error: %s %j %j', async (name, content, flags, message) => {
   const { code, err } = await checkContent(name, content, '--spec', 'register', ...flags);

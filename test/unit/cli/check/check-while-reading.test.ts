@@ -45,7 +45,7 @@ test.each([
     records: LOSS.filter(({ type }) => type === 'ok')
       .slice(0, 2)
       .concat(call('read', null)[1]!),
-    text: 'in file order',
+    text: 'ran one at a time',
     loads: 1,
   },
   { workload: 'counter', records: [...call('add', 1), ...call('add', 'x')], text: 'line 3', loads: 1 },

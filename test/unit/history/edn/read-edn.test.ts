@@ -55,7 +55,7 @@ describe('readEdn', () => {
     ['a character that is cut off by the end of the file', '{:a 1}\n{:b 2}\n;', [0xc3], 2],
   ])('rejects invalid UTF-8: %s', async (_, text, bytes, line) => {
     const stream = streamBytes(Buffer.from([...Buffer.from(text), ...bytes]), 3);
-    const error = `HistoryError: line ${line}: is not UTF-8, on this line or a later one; save it as UTF-8`;
+    const error = `HistoryError: line ${line}: is not UTF-8, on this line or a later one; save it as UTF-8, or name its encoding, as in --encoding windows-1252 (\`encoding\`)`;
     expect(await rejectionOf(readEdn(stream, () => undefined))).toBe(error);
   });
 });

@@ -49,7 +49,7 @@ describe('readJson', () => {
     ['a character that is cut off by the end of the file', '[1]\n\n', [0xc3], 3],
   ])('rejects invalid UTF-8: %s', async (_, text, bytes, line) => {
     const stream = streamBytes(Buffer.from([...Buffer.from(text), ...bytes]), 2);
-    const error = `HistoryError: line ${line}: is not UTF-8, on this line or a later one; save it as UTF-8`;
+    const error = `HistoryError: line ${line}: is not UTF-8, on this line or a later one; save it as UTF-8, or name its encoding, as in --encoding windows-1252 (\`encoding\`)`;
     expect(await rejectionOf(readJsonArray(stream, () => undefined))).toBe(error);
   });
 

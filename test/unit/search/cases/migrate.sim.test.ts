@@ -245,6 +245,34 @@ test('the results of a campaign make a report', async () => {
   expect(await runCliHere('report', folder, ...REGISTER)).toMatchObject({ code: 0 });
 });
 
+describe('the shards of a campaign', () => {
+  test('are merged', async () => {
+    const { code, out, err } = await runCliHere(
+      'merge',
+      stored('1.3.0/campaign'),
+      ...REGISTER,
+      '--out',
+      temporaryFolder(),
+    );
+    expect([code, out]).toEqual([0, expect.stringContaining('register: holds (2 runs')]);
+    expect(err).toContain('from code version 1.3.0+');
+  });
+
+  test('are not merged with those of another version', async () => {
+    const other = join(copyOf('1.3.0/campaign'), 'campaign.jsonl');
+    writeFileSync(other, textOf(other).replace('"1.3.0+', '"1.2.0+'));
+    const { code, err } = await runCliHere(
+      'merge',
+      stored('1.3.0/campaign'),
+      other,
+      ...REGISTER,
+      '--out',
+      temporaryFolder(),
+    );
+    expect([code, err]).toEqual([254, expect.stringContaining('they cannot be merged')]);
+  });
+});
+
 test('a journal is resumed by the code that wrote it, and set aside by other code', () => {
   const folder = temporaryFolder();
   const path = join(folder, 'journal.jsonl');
@@ -272,6 +300,12 @@ describe('an atomicity test', () => {
     const { invocations } = await readHistory(stored('1.3.0/run/history.jsonl'));
     expect(shard!.run.history.invocations.length).toBeGreaterThanOrEqual(invocations.length);
     expect(shard!.run.plan.shard).toEqual({ index: 1, of: 1 });
+  });
+
+  test('has a shard that is merged', async () => {
+    const flags = ['--module', stored('counter.ts'), '--out', temporaryFolder()];
+    const { code, out } = await runCliHere('merge', stored('1.3.0/shard-1-of-1.json'), ...flags);
+    expect([code, out]).toEqual([1, expect.stringContaining('add + add: lost update in count')]);
   });
 
   test.each(['1.0.0', '1.3.0'])('passes with the baseline of release %s', async (release) => {
