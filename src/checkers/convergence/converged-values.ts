@@ -1,6 +1,6 @@
 import { assume } from '../../history/assumption.ts';
 import { canonicalText, identityOf } from '../../history/canonical.ts';
-import type { History } from '../../history/history.ts';
+import type { History, Invocation } from '../../history/history.ts';
 import { cite, sentence } from '../../history/text/sentence.ts';
 import { isPair } from '../../history/text/values.ts';
 import { partitionPoint } from '../../support/binary-search.ts';
@@ -20,6 +20,7 @@ import {
   wholeValue,
   withTransactions,
 } from '../core/operations/accesses.ts';
+import { FINAL_READ_RULES, type FinalReadOptions, nodeOf } from '../core/operations/final-reads.ts';
 import { initialValueOf, toInitialValues } from '../core/operations/initial-values.ts';
 import { acknowledgedAt, startOf } from '../core/operations/precedence.ts';
 import { isEmpty } from '../core/operations/signatures.ts';
@@ -35,8 +36,14 @@ import {
   unwritten,
   type Update,
 } from './conflict-rules.ts';
-import { CONVERGENCE_OPTIONS, type ConvergenceOptions, findFinalReads, replicaCopies } from './convergence.ts';
-import { citeWhole, type Copy, describeCopy, finalObservations, nodeOf, survivesInCore } from './copies.ts';
+import {
+  CONVERGENCE_OPTIONS,
+  type ConvergenceOptions,
+  replicaCopies,
+  unreadKeys,
+  withFinalCopies,
+} from './convergence.ts';
+import { citeWhole, type Copy, describeCopy, finalObservations, survivesInCore } from './copies.ts';
 import { setRule } from './set-rules.ts';
 import { TIMESTAMPS, type WriteOrder, writeOrder } from './write-order.ts';
 import { type WrittenValues, writtenValues } from './written-values.ts';
@@ -48,7 +55,8 @@ const REGISTER_RULES: readonly ConflictRule[] = ['last-writer-wins', 'cache'];
 export const SET_RULES: readonly ConflictRule[] = ['add-wins', 'remove-wins', 'add-or-remove-wins'];
 export const CONFLICT_RULES: readonly ConflictRule[] = [...REGISTER_RULES, 'siblings', ...SET_RULES];
 
-export interface ConvergedValuesOptions extends Pick<ConvergenceOptions, 'settleMicros' | 'replicas' | 'normalize'> {
+export interface ConvergedValuesOptions
+  extends Pick<ConvergenceOptions, 'settleMicros' | 'replicas' | 'normalize'>, FinalReadOptions {
   /**
    * How the store resolves conflicting updates of a key:
    *
@@ -167,6 +175,7 @@ function validate(options: ConvergedValuesOptions): void {
     settleMicros,
     replicas,
     normalize,
+    ...FINAL_READ_RULES,
   });
   const { conflicts, clockErrorMicros, timestamps } = options;
   for (const [name, rules] of Object.entries(RULES_OF_OPTION))
@@ -179,16 +188,24 @@ function validate(options: ConvergedValuesOptions): void {
 function check(history: History, options: ConvergedValuesOptions): Verdict {
   const { conflicts, operations = defaultOperations(history, conflicts), settleMicros } = options;
   const accesses = readAccesses(history, operations);
+  // A write in the final phase keeps reads from agreeing, but what they return must still be explained.
+  if (finalPhaseStart(history) !== undefined && settleMicros === undefined)
+    return judge(history, accesses, readsOfFinalPhase(history, accesses.reads), options);
+  return withFinalCopies(history, operations, options, ({ copies }) => judge(history, accesses, copies, options));
+}
+
+function judge(
+  history: History,
+  accesses: ReturnType<typeof readAccesses>,
+  finalCopies: readonly (Copy & { readonly source: Invocation })[],
+  options: ConvergedValuesOptions,
+): Verdict {
+  const { conflicts } = options;
   const writes = accesses.writes.filter(({ operation }) => operation.outcome !== 'fail');
   const writesOf = Map.groupBy(writes, ({ key }) => identityOf(key));
   const readsOf = Map.groupBy(accesses.reads, ({ key }) => identityOf(key));
   const phase = finalPhaseStart(history) ?? Infinity;
-  // A write in the final phase keeps reads from agreeing, but what they return must still be explained.
-  const final =
-    phase === Infinity || settleMicros !== undefined
-      ? findFinalReads(history, operations, settleMicros)
-      : { copies: readsOfFinalPhase(history, accesses.reads), hints: [] };
-  const copies = [...final.copies, ...storedCopies(history, options, writesOf)].filter(
+  const copies = [...finalCopies, ...storedCopies(history, options, writesOf)].filter(
     ({ value }) => conflicts !== 'cache' || (value ?? null) !== null,
   );
   const isRegister = REGISTER_RULES.includes(conflicts);
@@ -255,20 +272,19 @@ function check(history: History, options: ConvergedValuesOptions): Verdict {
   const exercised = { finalValues: copies.length, updatedKeys: tested.size };
   if (doubt !== undefined && findings.counts.size === 0) return { verdict: 'unknown', exercised, reason: doubt };
   const verdict = findings.verdict(exercised, whyVacuous);
-  const unread = [...writesOf].flatMap(([key, [first]]) => (tested.has(key) || !first ? [] : [cite.key(first.key)]));
+  // A cache may lose any entry, and a report may leave out the keys that its server doesn't own.
+  const owed = conflicts === 'cache' || options.replicas !== undefined ? [] : writes;
+  const unread = unreadKeys(
+    owed.filter(({ operation }) => isDurable(operation) && acknowledgedAt(operation) < phase),
+    copies,
+    options,
+  );
   const hints = [
-    ...final.hints,
     ...(findings.has('replaced-value') && !isRegister && !options.allowResurrection ? [HINT_ON_TOMBSTONES] : []),
     ...(findings.has('unwritten-value') && isRegister && options.initial === undefined ? [HINT_ON_INITIAL] : []),
   ];
-  return withAssumptions(
-    withHints(verdict, hints),
-    [
-      ...order.assumed,
-      ...assumptionsOf(options, writes),
-      ...(unread.length === 0 ? [] : [`no acknowledged update was checked for the keys ${cite.list(unread).message}`]),
-    ].map(assume.declared),
-  );
+  const declared = [...order.assumed, ...assumptionsOf(options, writes)].map(assume.declared);
+  return withAssumptions(withHints(verdict, hints), [...declared, ...unread]);
 }
 
 function readsOfFinalPhase(history: History, reads: readonly Access[]) {

@@ -1,7 +1,5 @@
-import { assume } from '../../history/assumption.ts';
 import { identityOf } from '../../history/canonical.ts';
 import { History, type Invocation } from '../../history/history.ts';
-import { HistoryError } from '../../history/history-error.ts';
 import type { Operation } from '../../history/operation.generated.ts';
 import { countOf } from '../../history/text/plain-text.ts';
 import { cite } from '../../history/text/sentence.ts';
@@ -10,7 +8,6 @@ import { checkOptions, is, type Schema } from '../../support/options.ts';
 import { withAssumptions } from '../core/assumptions.ts';
 import { isOfCore, readCore } from '../core/cluster/core.ts';
 import { reachesCore } from '../core/cluster/in-core.ts';
-import { finalPhaseStart } from '../core/cluster/phases.ts';
 import { readTopology } from '../core/cluster/topology.ts';
 import type { Guarantee } from '../core/guarantee.ts';
 import {
@@ -22,14 +19,23 @@ import {
   REGISTER_OPERATIONS,
   withTransactions,
 } from '../core/operations/accesses.ts';
-import { hasFinalMarks, HINT_ON_FINAL, isMarkedFinal } from '../core/operations/final-reads.ts';
+import {
+  declaredFinalReads,
+  FINAL_READ_RULES,
+  type FinalReadOptions,
+  FinalReads,
+  isMarkedFinal,
+  replicaUsedBy,
+  unreadWrites,
+} from '../core/operations/final-reads.ts';
+import { endOf, startOf } from '../core/operations/precedence.ts';
 import { isEmpty } from '../core/operations/signatures.ts';
 import { resultOf } from '../core/operations/values.ts';
-import { type Verdict, verdictOf, withHints } from '../core/verdict.ts';
-import { compareCopies, type Copy, type CopyComparison, finalObservations, nodeOf, replicaUsedBy } from './copies.ts';
+import { type Assumption, type Verdict, verdictOf } from '../core/verdict.ts';
+import { compareCopies, type Copy, type CopyComparison, finalObservations } from './copies.ts';
 import { unsettledKeys } from './unsettled-writes.ts';
 
-export interface ConvergenceOptions extends CopyComparison {
+export interface ConvergenceOptions extends CopyComparison, FinalReadOptions {
   /**
    * The client operations used to compare final reads, or `false` to compare only replicas. Default: `read`, `get`,
    * `write`, `put`, `cas` and `delete`, each with a plain value or `[key, value]`, and `txn`.
@@ -37,8 +43,8 @@ export interface ConvergenceOptions extends CopyComparison {
   readonly operations?: KeyOperations | false;
   /**
    * A read counts as final if it begins this long after both the last write to its key and the last nemesis event.
-   * Default: the reads after the `final` nemesis event, or else reads marked `final?`, or else each process's last
-   * read at each `node`.
+   * Default: the reads after the `final` nemesis event, or else reads marked `final?`, or else the last read
+   * of each replica.
    */
   readonly settleMicros?: number;
   /** Also compares the states that servers report at the end, which makes the check white-box. */
@@ -65,20 +71,17 @@ export const CONVERGENCE_OPTIONS: Schema<ConvergenceOptions> = {
   normalize: is.function,
   kind: is.either(is.string, is.function),
   describe: is.function,
+  ...FINAL_READ_RULES,
 };
 
-/** A history's final reads, with the notes to include in the verdict. */
-interface FinalReads {
+/** A history's final reads, and what they leave untested. */
+interface FinalCopies {
   readonly copies: readonly ReadCopy[];
   readonly whyVacuous?: string;
-  readonly assumed: readonly string[];
-  /** Hints to show if the reads differ. */
-  readonly hints: readonly string[];
+  readonly assumed: readonly Assumption[];
 }
 
 const UNSETTLED = 'the replicas reported before a late write had had the recovery time';
-
-const NO_FINAL_READS: FinalReads = { copies: [], assumed: [], hints: [] };
 
 /** The writes of a key that may have taken effect, in the order of their invocations. */
 interface Writes {
@@ -89,12 +92,10 @@ interface Writes {
    * its client gives up.
    */
   readonly ends: Operation[];
+  isAcknowledged: boolean;
 }
 
 type ReadCopy = Copy & { readonly source: Invocation };
-
-/** Whether a read is final, given the end of the last write of its key. */
-type IsFinal = (read: Invocation, lastWrite: Operation | undefined) => boolean;
 
 /**
  * {@link checkConvergence} as a guarantee for a claim.
@@ -142,12 +143,22 @@ export function convergence(options: Omit<ConvergenceOptions, 'kind'> = {}): Gua
  */
 export function checkConvergence(history: History, options: ConvergenceOptions = {}): Verdict {
   checkOptions('checkConvergence()', options, CONVERGENCE_OPTIONS);
-  const { operations = withTransactions(REGISTER_OPERATIONS), settleMicros, replicas } = options;
+  const { operations = withTransactions(REGISTER_OPERATIONS) } = options;
+  if (operations === false) return compareFinal(history, operations, { copies: [], assumed: [] }, options);
+  return withFinalCopies(history, operations, options, (final) => compareFinal(history, operations, final, options));
+}
+
+function compareFinal(
+  history: History,
+  operations: KeyOperations | false,
+  final: FinalCopies,
+  options: ConvergenceOptions,
+): Verdict {
+  const { replicas } = options;
   const copies = replicas === undefined ? [] : replicaCopies(history, replicas);
   const isUnsettled = unsettledKeys(history, operations);
   const settled = copies.filter(({ key }) => !isUnsettled(key));
   const stored = compareCopies(settled, options);
-  const final = operations === false ? NO_FINAL_READS : findFinalReads(history, operations, settleMicros);
   const read = compareCopies(final.copies, options);
   const exercised = {
     ...(replicas === undefined ? {} : { keys: stored.keys, comparedReplicas: stored.comparisons }),
@@ -165,10 +176,7 @@ export function checkConvergence(history: History, options: ConvergenceOptions =
     exercised,
     isTested ? undefined : lacking.join(', and '),
   );
-  return withAssumptions(
-    withHints(verdict, read.anomalies.length > 0 ? final.hints : []),
-    replicas === undefined ? final.assumed.map(assume.declared) : [],
-  );
+  return withAssumptions(verdict, replicas === undefined ? final.assumed : []);
 }
 
 function copiesByReport(history: History, options: ReplicaOptions) {
@@ -234,72 +242,100 @@ function withinCore(history: History): History {
 }
 
 /**
- * Selects the reads that must agree.
+ * Runs a check with the reads that must agree. See `FinalReads.decide`.
  *
  * @throws HistoryError for an unknown operation, or for `settleMicros` on a history without times
  */
-export function findFinalReads(
+export function withFinalCopies(
   history: History,
   operations: KeyOperations,
-  settleMicros: number | undefined,
-): FinalReads {
+  options: FinalReadOptions & { readonly settleMicros?: number | undefined },
+  check: (final: FinalCopies) => Verdict,
+): Verdict {
   const isCovered = isOfCore(history);
   const accesses = readAccesses(history, operations);
   const writesByKey = new Map<unknown, Writes>();
-  for (const { key, operation } of accesses.writes) {
-    if (operation.outcome === 'fail' || !isCovered(operation)) continue;
-    const writes = writesByKey.get(identityOf(key)) ?? { key, starts: [], ends: [] };
+  const writes = accesses.writes.filter(({ operation }) => operation.outcome !== 'fail' && isCovered(operation));
+  for (const { key, operation } of writes) {
+    const ofKey = writesByKey.get(identityOf(key)) ?? { key, starts: [], ends: [], isAcknowledged: false };
+    ofKey.isAcknowledged ||= operation.outcome === 'ok';
     const end = resultOf(operation);
-    const latest = writes.ends.at(-1);
-    writes.starts.push(operation.invoke.index);
-    writes.ends.push(latest !== undefined && latest.index > end.index ? latest : end);
-    writesByKey.set(identityOf(key), writes);
+    const latest = ofKey.ends.at(-1);
+    ofKey.starts.push(operation.invoke.index);
+    ofKey.ends.push(latest !== undefined && latest.index > end.index ? latest : end);
+    writesByKey.set(identityOf(key), ofKey);
   }
-  const stated = settleMicros === undefined ? statedFinal(history) : hasSettled(history, settleMicros);
   const isUnsettled = unsettledKeys(history, operations);
   const reads = accesses.reads.filter(({ key, operation }) => isCovered(operation) && !isUnsettled(key));
-  const copies = (stated === undefined ? lastReads(reads) : reads).flatMap(({ key, value, operation }): ReadCopy[] => {
-    const { starts, ends } = writesByKey.get(identityOf(key)) ?? { starts: [], ends: [] };
-    const round = partitionPoint(0, starts.length, (i) => starts[i]! < resultOf(operation).index);
-    const isQuiet = (ends[round - 1]?.index ?? -1) < operation.invoke.index;
-    const isFinal = stated === undefined ? round === starts.length : stated(operation, ends.at(-1));
-    return isQuiet && isFinal ? [{ key, value, source: operation, round }] : [];
-  });
-  const hasEffect =
-    accesses.writes.some(({ operation }) => operation.outcome === 'ok') || copies.some(({ value }) => !isEmpty(value));
-  const { compared, untested } = coverageOf(copies, writesByKey);
-  const isRead = ({ invoke }: Invocation): boolean => Object.hasOwn(operations.reads, invoke.f);
-  const failed = history.invocations.filter(
-    (call) => isRead(call) && call.outcome !== 'ok' && isMarkedFinal(call),
-  ).length;
-  const keys = cite.list(untested.map(cite.key), MAX_LISTED).message;
-  const assumed = [
-    ...(untested.length > 0
-      ? [
-          `not checked because fewer than two final reads followed the last update: ${untested.length === 1 ? 'key' : 'keys'} ${keys}`,
-        ]
-      : []),
-    ...(stated === undefined && copies.length < reads.length
-      ? ['no read is marked `final?`, so only the last read of each process at each `node` had to agree']
-      : []),
-    ...(failed > 0 ? [`${countOf(failed, 'final read')} that did not succeed would have agreed`] : []),
-  ];
-  const whyVacuous = whyUntested(copies.length, compared, hasEffect);
-  return {
-    copies,
-    assumed,
-    ...(whyVacuous !== undefined && { whyVacuous }),
-    hints: stated === undefined ? [HINT_ON_FINAL] : [],
-  };
+  const hasWritten = accesses.writes.some(({ operation }) => operation.outcome === 'ok');
+  const isRead = (call: Invocation): boolean => Object.hasOwn(operations.reads, call.invoke.f) && isCovered(call);
+  const marked = history.invocations.filter((call) => isRead(call) && isMarkedFinal(call));
+
+  function checkWith(finals: readonly Access[]): Verdict {
+    const copies = finals.flatMap((read) => copyIfQuiet(read, writesByKey.get(identityOf(read.key))));
+    const { compared, untested } = coverageOf(copies, writesByKey);
+    const whyVacuous = whyUntested(copies.length, compared, hasWritten || copies.some(({ value }) => !isEmpty(value)));
+    const assumed = describeUnread(untested, marked).map((what) => unreadWrites(what, ADVICE_ON_UNREAD, options));
+    return check({ copies, assumed, ...(whyVacuous !== undefined && { whyVacuous }) });
+  }
+
+  const isFinal = declaredFinalReads(history, options.settleMicros);
+  if (isFinal !== undefined)
+    return checkWith(
+      reads.filter(({ key, operation }) => isFinal(operation, writesByKey.get(identityOf(key))?.ends.at(-1))),
+    );
+  const finals = new FinalReads<Access>('agreement', options);
+  for (const { key, operation } of writes) finals.addUpdate(operation, key);
+  for (const read of reads) finals.addRead(read.operation, read, read.key);
+  return finals.decide(checkWith);
 }
 
-/** Each process's last reads of each key at each node. Its earlier reads may have met a replica that was catching up. */
-function lastReads(reads: readonly Access[]): readonly Access[] {
-  const seriesOf = ({ key, operation }: Access) =>
-    identityOf([key, operation.invoke.process, nodeOf(operation) ?? null]);
-  const last = new Map(reads.map((read) => [seriesOf(read), read.operation]));
-  return reads.filter((read) => last.get(seriesOf(read)) === read.operation);
+/** A read as a copy of the round of writes that it follows, unless it overlaps a write. */
+function copyIfQuiet({ key, value, operation }: Access, writes: Writes | undefined): readonly ReadCopy[] {
+  const { starts = [], ends = [] } = writes ?? {};
+  const round = partitionPoint(0, starts.length, (i) => starts[i]! < resultOf(operation).index);
+  const isQuiet = (ends[round - 1]?.index ?? -1) < operation.invoke.index;
+  return isQuiet ? [{ key, value, source: operation, round }] : [];
 }
+
+/** Says which keys, and how many replicas, the final reads left out. */
+function describeUnread(untested: readonly unknown[], marked: readonly Invocation[]): readonly string[] {
+  const byNode = Map.groupBy(marked, (read) => identityOf(replicaUsedBy(read)));
+  const silent = [...byNode.values()].filter((reads) => reads.every(({ outcome }) => outcome !== 'ok')).length;
+  return [
+    ...(untested.length > 0
+      ? [`fewer than two final reads followed the last update of ${describeKeys(untested)}`]
+      : []),
+    ...(silent > 0 ? [`no final read succeeded at ${countOf(silent, 'replica')}`] : []),
+  ];
+}
+
+/** The assumption about the keys whose acknowledged writes no copy follows, if there are any. */
+export function unreadKeys(
+  writes: readonly Access[],
+  copies: readonly Copy[],
+  options: FinalReadOptions,
+): readonly Assumption[] {
+  const lastReads = new Map<unknown, number>();
+  for (const { key, source } of copies) {
+    const start = typeof source === 'string' ? -1 : startOf(source);
+    lastReads.set(identityOf(key), Math.max(start, lastReads.get(identityOf(key)) ?? -1));
+  }
+  const lastReadOf = (key: unknown): number => lastReads.get(identityOf(key)) ?? lastReads.get(identityOf(null)) ?? -1;
+  const unread = writes.filter(
+    ({ key, operation }) => operation.outcome === 'ok' && endOf(operation) > lastReadOf(key),
+  );
+  if (unread.length === 0) return [];
+  const keys = [...Map.groupBy(unread, ({ key }) => identityOf(key)).values()].map(([first]) => first!.key);
+  return [unreadWrites(`no final read followed the last update of ${describeKeys(keys)}`, ADVICE_ON_UNREAD, options)];
+}
+
+function describeKeys(keys: readonly unknown[]): string {
+  if (keys.every((key) => key === null)) return 'the value';
+  return `${keys.length === 1 ? 'key' : 'keys'} ${cite.list(keys.map(cite.key), MAX_LISTED).message}`;
+}
+
+const ADVICE_ON_UNREAD = 'End the test by reading each key through every replica';
 
 const MAX_LISTED = 5;
 
@@ -310,7 +346,7 @@ function whyUntested(finalReads: number, comparedKeys: number, hasEffect: boolea
   return hasEffect ? undefined : 'no update succeeded, and every final read was empty';
 }
 
-/** Counts the keys that were read from two replicas after their last write, and lists the other written keys. */
+/** Counts the keys that were read from two replicas after their last write, and lists the other keys with acknowledged writes. */
 function coverageOf(
   copies: readonly ReadCopy[],
   writesByKey: ReadonlyMap<unknown, Writes>,
@@ -319,32 +355,8 @@ function coverageOf(
   const compared = new Set<unknown>();
   for (const [identity, reads] of Map.groupBy(latest, ({ key }) => identityOf(key)))
     if (new Set(reads.map(({ source }) => identityOf(replicaUsedBy(source)))).size > 1) compared.add(identity);
-  const untested = [...writesByKey].flatMap(([identity, { key }]) => (compared.has(identity) ? [] : [key]));
-  return { compared: compared.size, untested };
-}
-
-/**
- * Returns a predicate for final reads, based on the history's final phase or its `final?` marks. Returns undefined if
- * the history has neither.
- */
-function statedFinal(history: History): IsFinal | undefined {
-  const phase = finalPhaseStart(history);
-  // A key that is written in the final phase has had no time to converge, so none of its reads count.
-  if (phase !== undefined)
-    return (read, lastWrite) =>
-      (lastWrite?.index ?? -1) < phase && read.invoke.index > phase && read.invoke['final?'] !== false;
-  return hasFinalMarks(history.invocations) ? isMarkedFinal : undefined;
-}
-
-function hasSettled(history: History, settleMicros: number): IsFinal {
-  if (settleMicros > 0 && history.invocations.length > 0 && !history.hasTimes)
-    throw new HistoryError(
-      'the history has no times; mark its final reads with "final?" instead of using --settle (`settleMicros`)',
-    );
-  const lastFault = history.nemesis().findLast(({ f }) => f !== 'final');
-  // A fault that is still active at the end may keep replicas apart indefinitely.
-  if (lastFault?.f.startsWith('start') === true) return () => false;
-  const follows = ({ invoke }: Invocation, event: Operation | undefined): boolean =>
-    event === undefined || (event.index < invoke.index && event.time + settleMicros * 1000 <= invoke.time);
-  return (read, lastWrite) => follows(read, lastFault) && follows(read, lastWrite);
+  // The key null stands for the whole value, which includes all others.
+  const isUntested = (key: unknown): boolean => !compared.has(identityOf(key)) && !compared.has(identityOf(null));
+  const untested = [...writesByKey.values()].filter(({ key, isAcknowledged }) => isAcknowledged && isUntested(key));
+  return { compared: compared.size, untested: untested.map(({ key }) => key) };
 }

@@ -7,6 +7,7 @@ import { cite, sentence, type Sentence } from '../../history/text/sentence.ts';
 import { Cluster, serversInReach } from '../core/cluster/cluster.ts';
 import { readCore } from '../core/cluster/core.ts';
 import { Findings, isInvocation } from '../core/findings.ts';
+import { nodeOf } from '../core/operations/final-reads.ts';
 import type { Anomaly } from '../core/verdict.ts';
 
 /** The final value of a key, according to one read or one server. */
@@ -88,16 +89,6 @@ export function finalObservations(history: History, f: string): readonly Operati
 export function sourceOf({ source }: Copy): Sentence {
   if (typeof source === 'string') return cite.node(source);
   return isRead(source) ? sentence`${source}` : sentence`${cite.node(source.process)}${cite.entries(source)}`;
-}
-
-/** The server that answered an operation, if the history records it. */
-export function nodeOf({ invoke, completion }: Invocation): unknown {
-  return completion?.['node'] ?? invoke['node'];
-}
-
-/** Identifies the replica that an operation used. Without a `node`, each process is taken to have its own. */
-export function replicaUsedBy(operation: Invocation): unknown {
-  return nodeOf(operation) ?? [operation.invoke.process];
 }
 
 /**

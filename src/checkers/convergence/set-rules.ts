@@ -8,9 +8,9 @@ import { canonicalText, identityOf } from '../../history/canonical.ts';
 import { cite, sentence } from '../../history/text/sentence.ts';
 import { partitionPoint } from '../../support/binary-search.ts';
 import type { Access } from '../core/operations/accesses.ts';
+import { replicaUsedBy } from '../core/operations/final-reads.ts';
 import { acknowledgedAt } from '../core/operations/precedence.ts';
 import { itemsIn, type Objection, type Rule, unwritten, type Update } from './conflict-rules.ts';
-import { replicaUsedBy } from './copies.ts';
 
 export interface SetRule {
   /** Which update wins a race. Undefined if either may. */

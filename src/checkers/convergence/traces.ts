@@ -1,15 +1,17 @@
 import { identityOf, isPlainObject } from '../../history/canonical.ts';
 import type { History } from '../../history/history.ts';
 import { cite, sentence, type Sentence } from '../../history/text/sentence.ts';
+import { withAssumptions } from '../core/assumptions.ts';
 import { Findings } from '../core/findings.ts';
 import { type Access, type KeyOperations, readAccesses } from '../core/operations/accesses.ts';
+import type { FinalReadOptions } from '../core/operations/final-reads.ts';
 import { acknowledgedAt, mayPrecede } from '../core/operations/precedence.ts';
 import { isEmpty } from '../core/operations/signatures.ts';
 import type { Verdict } from '../core/verdict.ts';
-import { findFinalReads } from './convergence.ts';
-import { bagOf, citeWhole, survivesInCore } from './copies.ts';
+import { unreadKeys, withFinalCopies } from './convergence.ts';
+import { bagOf, citeWhole, type Copy, survivesInCore } from './copies.ts';
 
-interface TraceOptions {
+interface TraceOptions extends FinalReadOptions {
   readonly operations: KeyOperations;
   readonly settleMicros: number | undefined;
   /** The names of the updates that leave their argument in the value, if no other update follows. */
@@ -23,11 +25,16 @@ interface TraceOptions {
  * one kind, and its value consists of their arguments: as a list, an object, a text or a sum. It is violated if updates
  * only stored data, and the value is empty. Anything else may be right for some type of data, and is `unknown`.
  */
-export function checkTraces(history: History, { operations, settleMicros, storing, advice }: TraceOptions): Verdict {
+export function checkTraces(history: History, options: TraceOptions): Verdict {
+  return withFinalCopies(history, options.operations, options, ({ copies }) => judge(history, copies, options));
+}
+
+function judge(history: History, copies: readonly Copy[], options: TraceOptions): Verdict {
+  const { operations, storing, advice } = options;
   const accesses = readAccesses(history, operations);
   const writes = accesses.writes.filter(({ operation }) => operation.outcome !== 'fail');
   const writesOf = Map.groupBy(writes, ({ key }) => identityOf(key));
-  const finals = new Set(findFinalReads(history, operations, settleMicros).copies.map(({ source }) => source));
+  const finals = new Set(copies.map(({ source }) => source));
   const isDurable = survivesInCore(history);
   const findings = new Findings();
   const tested = new Set<unknown>();
@@ -58,7 +65,8 @@ export function checkTraces(history: History, { operations, settleMicros, storin
   if (doubt !== undefined && findings.counts.size === 0)
     return { verdict: 'unknown', exercised, reason: `${doubt.message}. ${advice}` };
   const whyVacuous = tested.size === 0 ? 'no final read covered a key with an acknowledged update' : undefined;
-  return findings.verdict(exercised, whyVacuous);
+  const owed = writes.filter(({ operation }) => isDurable(operation));
+  return withAssumptions(findings.verdict(exercised, whyVacuous), unreadKeys(owed, copies, options));
 }
 
 /** @param due the updates among `possible` that the value must show */

@@ -11,9 +11,9 @@ import type { History, Invocation } from '../../history/history.ts';
 import { HistoryError } from '../../history/history-error.ts';
 import { knownClockError } from '../core/cluster/clock-error.ts';
 import { clientOf, readTopology } from '../core/cluster/topology.ts';
+import { nodeOf, replicaUsedBy } from '../core/operations/final-reads.ts';
 import { acknowledgedAt, isAcknowledgedBefore } from '../core/operations/precedence.ts';
 import { resultOf } from '../core/operations/values.ts';
-import { nodeOf, replicaUsedBy } from './copies.ts';
 
 export const TIMESTAMPS = ['server', 'client', 'logical', 'arbitrary'] as const;
 

@@ -6,7 +6,7 @@ import { withAssumptions } from './assumptions.ts';
 import { addCounts } from './counts.ts';
 import type { Guarantee } from './guarantee.ts';
 import { ifViolated, type IncrementalCheck } from './online/incremental-check.ts';
-import { hasFinalMarks } from './operations/final-reads.ts';
+import { hasFinalMarks, startsFinalPhase } from './operations/final-reads.ts';
 import {
   type Anomaly,
   type Assumption,
@@ -50,6 +50,7 @@ class KeyedCheck implements IncrementalCheck {
   #activeBefore = new Set<KeyCheck>();
   #latest: KeyCheck | undefined;
   #isMarked = false;
+  #finalPhase: Operation | undefined;
 
   constructor(start: () => IncrementalCheck) {
     this.#start = start;
@@ -67,6 +68,10 @@ class KeyedCheck implements IncrementalCheck {
       this.#unchecked.add(keyed);
       this.#active.add(keyed);
     };
+  }
+
+  observe(entry: Operation): void {
+    if (startsFinalPhase(entry)) this.#finalPhase ??= entry;
   }
 
   violation(isThorough: boolean): Violated | undefined {
@@ -92,6 +97,7 @@ class KeyedCheck implements IncrementalCheck {
 
   end(): Verdict {
     if (this.#checks.size === 0) return this.#start().end();
+    for (const { check } of this.#checks.values()) if (this.#finalPhase) check.observe?.(this.#finalPhase);
     return merge([...this.#checks.values()].map(({ key, check }) => ({ key, verdict: check.end(this.#isMarked) })));
   }
 }
@@ -186,6 +192,7 @@ function groupByKey({ operations, pairs, invocations }: History): readonly KeyOp
   // Check marks across all keys, or a key with no final read would look like an unmarked history.
   const isMarked = hasFinalMarks(invocations);
   operations.forEach((entry, position) => {
+    if (startsFinalPhase(entry)) for (const group of groups.values()) group.operations.push(entry);
     if (typeof entry.process === 'string') return;
     const operation = isMarked && entry.type === 'invoke' ? { 'final?': false, ...entry } : entry;
     const { key } = operation.type === 'invoke' ? operation : operations[pairs[position]!]!;

@@ -2,12 +2,19 @@ import type { Invocation } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.generated.ts';
 import { cite, sentence } from '../../history/text/sentence.ts';
 import { checkOptions, is } from '../../support/options.ts';
+import { withAssumptions } from '../core/assumptions.ts';
 import type { Guarantee } from '../core/guarantee.ts';
 import { checkedOnline, ifViolated, type IncrementalCheck } from '../core/online/incremental-check.ts';
-import { hasFinalMarks, HINT_ON_FINAL, isMarkedFinal } from '../core/operations/final-reads.ts';
+import {
+  FINAL_READ_RULES,
+  type FinalReadOptions,
+  FinalReads,
+  isMarkedFinal,
+  unreadWrites,
+} from '../core/operations/final-reads.ts';
 import { add, type Integer, isInteger } from '../core/operations/integer.ts';
 import { invalidValue, resultOf } from '../core/operations/values.ts';
-import { type Anomaly, type Verdict, verdictOf, type Violated, withHints } from '../core/verdict.ts';
+import { type Anomaly, type Verdict, verdictOf, type Violated } from '../core/verdict.ts';
 import { amountOf, COUNTER_UPDATES } from './updates.ts';
 
 /** The smallest and the largest value that a read can return. */
@@ -48,14 +55,14 @@ const MAX_RANGES = 4_096;
 
 /**
  * The bounds of a counter with `read` and the {@link COUNTER_UPDATES} (Jepsen's `counter`). A read must lie
- * between the sums that are possible while it runs. With `eventual`, replicas may lag, and only the final reads (see `finalReads`)
+ * between the sums that are possible while it runs. With `eventual`, replicas may lag, and only the final reads
  * are checked, but each must be an exact sum (Maelstrom's `g-counter` and `pn-counter`). Final reads must also agree,
  * unless an addition runs between them. O(n × concurrent reads).
  *
  * `check` throws a HistoryError if a sum or an amount is not an integer.
  */
-export function counterBounds(options: { readonly eventual?: boolean } = {}): Guarantee {
-  checkOptions('counterBounds()', options, { eventual: is.boolean });
+export function counterBounds(options: { readonly eventual?: boolean } & FinalReadOptions = {}): Guarantee {
+  checkOptions('counterBounds()', options, { eventual: is.boolean, ...FINAL_READ_RULES });
   const { eventual = false } = options;
   return {
     name: eventual ? 'pn-counter' : 'counter',
@@ -69,8 +76,8 @@ export function counterBounds(options: { readonly eventual?: boolean } = {}): Gu
       ...(eventual && { 'impossible-sum': 'A counter had a value that no combination of its additions produces.' }),
     },
     ...checkedOnline(
-      `two sums${eventual ? ', the timed-out amounts, the last read of each process' : ''} and the operations since the oldest open one`,
-      () => new CounterCheck(eventual),
+      `two sums${eventual ? ', the timed-out amounts, the last read of each replica' : ''} and the operations since the oldest open one`,
+      () => new CounterCheck(eventual, options),
     ),
   };
 }
@@ -93,12 +100,13 @@ class CounterCheck implements IncrementalCheck {
   readonly #sums: Sums;
   readonly #events: Event[] = [];
   readonly #anomalies: Anomaly[] = [];
-  /**
-   * Used to find the final reads when there are no `final?` marks: each process's last read (if it succeeded), and when
-   * the last addition ended.
-   */
-  readonly #lastReads = new Map<unknown, BoundedRead>();
-  #lastUpdate = -1;
+  readonly #options: FinalReadOptions;
+  readonly #finals: FinalReads<BoundedRead>;
+  /** The values that even a replica which lags must stay within. */
+  #reach: Bounds = { lower: 0, upper: 0 };
+  /** The completion of the last acknowledged addition, and the invocation of the last read that was checked. */
+  #lastAcknowledged = -1;
+  #lastChecked = -1;
   /** The number of additions that have begun and will complete without failing. */
   #adding = 0;
   /** The last event of an addition that did not fail. */
@@ -106,13 +114,14 @@ class CounterCheck implements IncrementalCheck {
   /** The first final read within its bounds since the last addition. */
   #firstFinal: Invocation | undefined;
   #checkedBacklog = MIN_BACKLOG;
-  #hasMarks = false;
   #additions = 0;
   #reads = 0;
   #hasEffect = false;
 
-  constructor(eventual: boolean) {
+  constructor(eventual: boolean, options: FinalReadOptions) {
     this.#eventual = eventual;
+    this.#options = options;
+    this.#finals = new FinalReads('agreement', options);
     this.#sums = new Sums(eventual);
   }
 
@@ -136,18 +145,36 @@ class CounterCheck implements IncrementalCheck {
     return this.#anomalies.length === 0 ? undefined : ifViolated(this.#verdict());
   }
 
-  end(hasMarksElsewhere = false): Verdict {
-    this.#settle(this.#events.length);
-    const mayLag = this.#eventual && !this.#hasMarks && !hasMarksElsewhere;
-    const finals = [...this.#lastReads.values()].filter(({ call }) => mayLag && call.invoke.index > this.#lastUpdate);
-    for (const read of finals.sort((a, b) => resultOf(a.call).index - resultOf(b.call).index)) this.#check(read, true);
-    return withHints(this.#verdict(), mayLag ? [HINT_ON_FINAL] : []);
+  observe(entry: Operation): void {
+    this.#finals.observe(entry);
   }
 
-  #verdict(): Verdict {
+  end(hasMarksElsewhere = false): Verdict {
+    this.#settle(this.#events.length);
+    if (!this.#eventual) return this.#verdict();
+    this.#finals.hasMarks ||= hasMarksElsewhere;
+    const { lower, upper } = this.#reach;
+    const isOutOfReach = ({ call }: BoundedRead): boolean =>
+      sumIn(resultOf(call)) < lower || sumIn(resultOf(call)) > upper;
+    return this.#finals.decide(
+      (unmarked) => {
+        const byEnd = unmarked.toSorted((a, b) => resultOf(a.call).index - resultOf(b.call).index);
+        for (const read of byEnd) this.#check(read, true);
+        const unread = unreadWrites(
+          'no final read followed the last acknowledged addition',
+          'End the test with a final read',
+          this.#options,
+        );
+        return withAssumptions(this.#verdict(), this.#lastAcknowledged > this.#lastChecked ? [unread] : []);
+      },
+      () => this.#verdict(this.#finals.candidates.filter(isOutOfReach).flatMap(anomaliesOf)),
+    );
+  }
+
+  #verdict(anomalies: readonly Anomaly[] = this.#anomalies): Verdict {
     const noRead = `no ${this.#eventual ? 'final ' : ''}read succeeded`;
     return verdictOf(
-      this.#anomalies,
+      anomalies,
       { additions: this.#additions, reads: this.#reads },
       this.#reads === 0 ? noRead : this.#hasEffect ? undefined : 'nothing was added',
     );
@@ -158,15 +185,14 @@ class CounterCheck implements IncrementalCheck {
       const { call } = tracked;
       const read = this.#sums.take(call, isCompletion);
       if (call.invoke.f !== 'read') {
-        this.#lastUpdate = (isCompletion ? resultOf(call) : call.invoke).index;
+        if (this.#eventual) this.#finals.addUpdate(call);
         if (call.outcome !== 'fail') this.#noteAddition(call, isCompletion);
         continue;
       }
       if (read !== undefined && this.#isDue(call)) this.#check(read, isMarkedFinal(call));
       if (!this.#eventual) continue;
-      this.#hasMarks ||= hasFinalMarks([call]);
-      if (read === undefined) this.#lastReads.delete(call.invoke.process);
-      else this.#lastReads.set(call.invoke.process, read);
+      this.#finals.noteMarks(call);
+      if (isCompletion || call.completion === undefined) this.#finals.addRead(call, read);
     }
   }
 
@@ -186,7 +212,12 @@ class CounterCheck implements IncrementalCheck {
   }
 
   #noteAddition(call: Invocation, isCompletion: boolean): void {
-    if (!isCompletion) this.#additions++;
+    if (!isCompletion) {
+      this.#additions++;
+      const amount = amountIn(call.invoke);
+      const { lower, upper } = this.#reach;
+      this.#reach = amount < 0 ? { lower: add(lower, amount), upper } : { lower, upper: add(upper, amount) };
+    } else if (call.outcome === 'ok') this.#lastAcknowledged = resultOf(call).index;
     if (call.completion !== undefined) this.#adding += isCompletion ? -1 : 1;
     this.#lastEffect = (isCompletion ? resultOf(call) : call.invoke).index;
     this.#firstFinal = undefined;
@@ -198,6 +229,7 @@ class CounterCheck implements IncrementalCheck {
     const { value, index } = resultOf(call);
     const anomalies = anomaliesOf(read);
     this.#reads++;
+    this.#lastChecked = Math.max(this.#lastChecked, call.invoke.index);
     this.#anomalies.push(...anomalies);
     this.#hasEffect ||= sumIn(resultOf(call)) !== 0;
     if (!isFinal || anomalies.length > 0 || this.#adding > 0 || call.invoke.index < this.#lastEffect) return;

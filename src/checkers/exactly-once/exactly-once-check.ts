@@ -8,10 +8,10 @@ import { isFields } from '../../history/text/values.ts';
 import { withAssumptions } from '../core/assumptions.ts';
 import { Findings, isInvocation } from '../core/findings.ts';
 import { ifViolated, type IncrementalCheck } from '../core/online/incremental-check.ts';
-import { hasFinalMarks, HINT_ON_FINAL, isMarkedFinal } from '../core/operations/final-reads.ts';
+import { FinalReads, isMarkedFinal, unreadWrites } from '../core/operations/final-reads.ts';
 import { startOf } from '../core/operations/precedence.ts';
 import { resultOf, valueError } from '../core/operations/values.ts';
-import type { Verdict, Violated } from '../core/verdict.ts';
+import { type Verdict, type Violated, withHints } from '../core/verdict.ts';
 import { compareEffects, type EffectCounts } from './compare-effects.ts';
 import type { Attempt, Effects, Sighting } from './effects.ts';
 import { access, type EffectSource, type ExactlyOnceOptions, type SightingSource } from './options.ts';
@@ -19,6 +19,8 @@ import { hasRepeat, NO_REPEAT, REPEATED_REQUEST } from './repeats.ts';
 
 /** A comparison takes time linear in the retained state, so wait until this fraction of entries is new. */
 export const NEWS_PER_COMPARISON: number = 1 / 8;
+
+const ADVICE_ON_END = 'End the test by reading or draining everything';
 
 /** The counters that are summed over all sightings, and so need correcting when reads are reduced. */
 const SUMS = ['effects', 'duplicates', 'expected'] as const;
@@ -32,7 +34,7 @@ export class ExactlyOnceCheck implements IncrementalCheck {
   readonly #kinds: Effects['kinds'];
   readonly #maxInDoubt: number;
   readonly #complete: NonNullable<NonNullable<ExactlyOnceOptions['reads']>['complete']>;
-  #hasMarks = false;
+  readonly #finals: FinalReads<Sighting['by']>;
   readonly #attempts: Attempt[] = [];
   readonly #deliveries: Sighting[] = [];
   readonly #deliveryIds = new Set<unknown>();
@@ -73,33 +75,38 @@ export class ExactlyOnceCheck implements IncrementalCheck {
     this.#kinds = kinds;
     this.#maxInDoubt = maxInDoubt;
     this.#complete = options.reads?.complete ?? 'final';
+    const lastReadsFinal = this.#complete === 'last' || options.lastReadsFinal;
+    this.#finals = new FinalReads('completeness', { lastReadsFinal });
   }
 
   invoke(call: Invocation): () => void {
     const { requests, reads, deliveries } = this.#options;
     const { f } = call.invoke;
     this.#names.add(f);
-    if (this.#selects(requests, f, false)) for (const one of attemptsOf(call, requests)) this.#attempts.push(one);
+    const attempts = this.#selects(requests, f, false) ? attemptsOf(call, requests) : [];
+    for (const one of attempts) this.#attempts.push(one);
+    this.#noteUpdates(attempts);
     const isRead = this.#selects(reads, f, false);
     const isDelivery = this.#selects(deliveries, f, false);
     if (isDelivery) this.#inDoubt++;
-    this.#hasMarks ||= isRead && hasFinalMarks([call]);
+    if (isRead) this.#noteMarks(call);
     return () => {
       this.#news++;
-      this.#hasMarks ||= isRead && hasFinalMarks([call]);
+      this.#noteUpdates(attempts);
+      if (isRead) this.#noteMarks(call);
       if (isDelivery && call.outcome !== 'info') this.#inDoubt--;
       if (call.outcome === 'ok') this.#see(call, isRead, isDelivery);
     };
   }
 
   observe(entry: Operation): void {
-    if (entry.process === 'nemesis') return;
+    if (entry.process === 'nemesis') return this.#finals.observe(entry);
     const { requests, reads, deliveries, requireRepeat } = this.#options;
     this.#names.add(entry.f);
     if (requireRepeat === true && entry.f === REPEATED_REQUEST)
       this.#repeated.add(identityOf(access(requests.id, entry.value, entry, 'requests.id')));
     const isRead = this.#selects(reads, entry.f, true);
-    this.#hasMarks ||= isRead && typeof entry['final?'] === 'boolean';
+    if (isRead) this.#noteMarks(entry);
     this.#see(entry, isRead, this.#selects(deliveries, entry.f, true));
   }
 
@@ -109,31 +116,44 @@ export class ExactlyOnceCheck implements IncrementalCheck {
     this.#news = 0;
     this.#trackScopes();
     const findings = new Findings();
-    const counts = this.#compare(true, findings);
+    const counts = this.#compare(true, [], findings);
     const violation = ifViolated(findings.verdict(counts));
     // Ordering can depend on attempts that fail later, so keep all reads when order is checked.
     if (violation === undefined && this.#options.order === undefined && !this.#hasMovedRequest && this.#reduceReads()) {
-      const after = this.#compare(true, new Findings());
+      const after = this.#compare(true, [], new Findings());
       for (const name of SUMS) this.#removed[name] += counts[name] - after[name];
     }
     return violation;
   }
 
   end(hasMarksElsewhere = false): Verdict {
-    this.#hasMarks ||= hasMarksElsewhere;
+    this.#finals.hasMarks ||= hasMarksElsewhere && this.#complete === 'final';
+    if (this.#complete !== 'final' && this.#complete !== 'last') return this.#verdict([]);
+    return this.#finals.decide((unmarked) => this.#verdict(unmarked));
+  }
+
+  #verdict(unmarkedFinals: readonly Sighting['by'][]): Verdict {
     const findings = new Findings();
-    const counts = this.#compare(false, findings);
+    const counts = this.#compare(false, unmarkedFinals, findings);
     const absent = this.#describeAbsent();
     const verdict = findings.verdict(counts, absent ?? this.#whyUntested(counts));
-    const mayLag =
-      findings.has('lost') && this.#options.deliveries === undefined && this.#complete === 'final' && !this.#hasMarks;
-    const hint = absent ?? (mayLag ? HINT_ON_FINAL : undefined);
-    if (verdict.verdict === 'violated' && hint !== undefined) return { ...verdict, hints: [hint] };
-    if (verdict.verdict !== 'holds' || counts.unchecked === 0) return verdict;
+    if (verdict.verdict === 'violated') return withHints(verdict, absent === undefined ? [] : [absent]);
+    if (counts.unchecked === 0) return verdict;
     const unchecked = countOf(counts.unchecked, 'acknowledged request');
+    const isInDoubt = this.#inDoubt > 0 && counts.unchecked <= this.#inDoubt * this.#maxInDoubt;
     return withAssumptions(verdict, [
-      assume.declared(`no loss among ${unchecked} that a delivery of unknown outcome may have consumed`),
+      isInDoubt
+        ? assume.declared(`no loss among ${unchecked} that a delivery of unknown outcome may have consumed`)
+        : unreadWrites(`no later read or delivery could confirm ${unchecked}`, ADVICE_ON_END, this.#options),
     ]);
+  }
+
+  #noteMarks(read: Sighting['by']): void {
+    if (this.#complete === 'final') this.#finals.noteMarks(read);
+  }
+
+  #noteUpdates(attempts: readonly Attempt[]): void {
+    for (const { operation, scope } of attempts) this.#finals.addUpdate(operation, scope);
   }
 
   /** Takes a request out of the reads so far, because what they listed has turned out to be no effect. */
@@ -153,12 +173,9 @@ export class ExactlyOnceCheck implements IncrementalCheck {
     this.#reduced = this.#reduced.map(without);
   }
 
-  #whyUntested({ acknowledged, expected, unchecked, retried }: EffectCounts): string | undefined {
-    const advice = 'End the test by reading or draining everything';
+  #whyUntested({ acknowledged, expected, retried }: EffectCounts): string | undefined {
     if (expected === 0 && acknowledged === 0) return 'no request was acknowledged';
-    if (expected === 0) return `no acknowledged request had to be visible yet. ${advice}`;
-    if (unchecked > (this.#inDoubt === 0 ? 0 : this.#inDoubt * this.#maxInDoubt))
-      return `no later read or delivery could confirm ${countOf(unchecked, 'acknowledged request')}. ${advice}`;
+    if (expected === 0) return `no acknowledged request had to be visible yet. ${ADVICE_ON_END}`;
     if (this.#options.requireRepeat !== true) return undefined;
     if (retried === 0 && this.#repeated.size === 0) return NO_REPEAT;
     return hasRepeat(this.#followedAttempts(), this.#repeated) ? undefined : NO_REPEAT;
@@ -201,7 +218,11 @@ export class ExactlyOnceCheck implements IncrementalCheck {
       sightings.push(sighting);
       this.#news += sighting.ids.length + 1;
     };
-    if (isRead) add(this.#reads, sightingOf(by, reads!, 'reads', this.#complete));
+    if (isRead) {
+      const read = sightingOf(by, reads!, 'reads', this.#complete);
+      add(this.#reads, read);
+      this.#finals.addRead(by, by, read.scope);
+    }
     if (isDelivery && this.#isFirstRecord(isInvocation(by) ? resultOf(by) : by))
       add(this.#deliveries, sightingOf(by, deliveries!, 'deliveries', deliveries!.due));
   }
@@ -215,14 +236,13 @@ export class ExactlyOnceCheck implements IncrementalCheck {
     );
   }
 
-  #compare(isPrefix: boolean, findings: Findings): EffectCounts {
+  #compare(isPrefix: boolean, unmarkedFinals: readonly Sighting['by'][], findings: Findings): EffectCounts {
     const { requests, reads, deliveries, order, words, matches, atLeastOnce = false } = this.#options;
     const { due = 'end' } = deliveries ?? {};
-    const isLastComplete = this.#complete === 'last' || (this.#complete === 'final' && !this.#hasMarks);
-    const last = isLastComplete && !isPrefix ? this.#lastReads() : new Set();
+    const last = new Set(unmarkedFinals);
     const marked = this.#reads.map((read) => ({
       ...read,
-      isComplete: last.has(read) || (read.isComplete === true && !(isPrefix && this.#hasMovedRequest)),
+      isComplete: last.has(read.by) || (read.isComplete === true && !(isPrefix && this.#hasMovedRequest)),
     }));
     // The order may still change while the history is incomplete: an attempt that fails later can move its request, and
     // a pending delivery can turn out to be an item's first delivery.
@@ -247,10 +267,10 @@ export class ExactlyOnceCheck implements IncrementalCheck {
     return counts;
   }
 
-  /** The read of each scope that began last. */
+  /** The reads that may be final, in the order of their invocations. */
   #lastReads(): ReadonlySet<Sighting> {
-    const byStart = this.#reads.toSorted((a, b) => startOf(a.by) - startOf(b.by));
-    return new Set(new Map(byStart.map((read) => [identityOf(read.scope), read])).values());
+    const candidates = new Set(this.#finals.candidates);
+    return new Set(this.#reads.filter(({ by }) => candidates.has(by)).sort((a, b) => startOf(a.by) - startOf(b.by)));
   }
 
   /**

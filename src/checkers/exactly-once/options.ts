@@ -2,6 +2,7 @@ import { show } from '../../history/history-error.ts';
 import type { Operation } from '../../history/operation.generated.ts';
 import { isFields } from '../../history/text/values.ts';
 import { is, type OptionRule, type Schema } from '../../support/options.ts';
+import { FINAL_READ_RULES, type FinalReadOptions } from '../core/operations/final-reads.ts';
 import { valueError } from '../core/operations/values.ts';
 import type { Effects } from './effects.ts';
 
@@ -33,7 +34,7 @@ export interface SightingSource extends EffectSource {
 }
 
 /** Options of `exactlyOnce`. At least one of `reads` and `deliveries` is required. */
-export interface ExactlyOnceOptions {
+export interface ExactlyOnceOptions extends FinalReadOptions {
   /** The guarantee's name. Default: `exactly-once`, or `at-least-once` if `atLeastOnce` is set. */
   readonly name?: string;
   /** Operations that request an effect. Operations with the same id are retries of one request. */
@@ -48,7 +49,7 @@ export interface ExactlyOnceOptions {
     /**
      * Which reads must include everything acknowledged or listed before they began: the `last` read in each scope,
      * `every` read, or reads whose result entry satisfies a predicate. The default, `final`, selects reads marked
-     * `final?`, and falls back to `last` if there are none.
+     * `final?`. If there are none, a loss that only the last read shows is `unknown`.
      */
     readonly complete?: 'final' | 'last' | 'every' | ((entry: Operation) => boolean);
   };
@@ -72,7 +73,8 @@ export interface ExactlyOnceOptions {
   readonly atLeastOnce?: boolean;
   /**
    * Makes the verdict vacuous unless some request was repeated: by a second operation, or as an observation named
-   * `repeated-request` says, whose value is the request. Default: false.
+   * `repeated-request` says, whose value is the request. Default: true if requests have an `id` under which
+   * `reads` or servers report their effects, unless `atLeastOnce` is set.
    */
   readonly requireRepeat?: boolean;
   /** Words to use in anomaly messages instead of `item` and `delivered`. */
@@ -102,6 +104,7 @@ export const EXACTLY_ONCE_OPTIONS: Schema<ExactlyOnceOptions> = {
   order: is.oneOf(['real-time', 'per-sender']),
   atLeastOnce: is.boolean,
   requireRepeat: is.boolean,
+  ...FINAL_READ_RULES,
   words: is.fields({ noun: is.object, verb: is.object, content: is.object }),
 };
 

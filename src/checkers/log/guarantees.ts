@@ -19,6 +19,7 @@ export function logGuarantees(dialect: LogDialect = {}): readonly Guarantee[] {
     batchedSends: is.boolean,
     generationOf: is.function,
     floorOf: is.function,
+    allowUnreadWrites: is.boolean,
   });
   const all = [
     NO_LOST_RECORD,

@@ -2,14 +2,14 @@ import type { History, Invocation } from '../../history/history.ts';
 import type { Process } from '../../history/operation.generated.ts';
 import { finalInvocations, finalPhaseStart } from '../core/cluster/phases.ts';
 import type { Guarantee } from '../core/guarantee.ts';
-import { isMarkedFinal } from '../core/operations/final-reads.ts';
+import { type FinalReadOptions, isMarkedFinal } from '../core/operations/final-reads.ts';
 import { withStandardNames } from '../core/operations/names.ts';
 import type { Verdict } from '../core/verdict.ts';
 import { PartitionHistory, type RecordHistory, type ReportedOffset } from './partition-history.ts';
 import { type LogSteps, partitionsOf, stepsOf } from './steps.ts';
 
 /** The ways in which a system's histories go beyond Jepsen's Kafka workload. */
-export interface LogDialect {
+export interface LogDialect extends Pick<FinalReadOptions, 'allowUnreadWrites'> {
   /** The system's names for Jepsen's operations. Default: the same. */
   readonly names?: Readonly<Partial<Record<'send' | 'poll' | 'txn' | 'assign' | 'subscribe', string>>>;
   /** Other names for transactions, besides `txn`. */

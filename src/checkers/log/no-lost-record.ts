@@ -1,10 +1,10 @@
-import { assume } from '../../history/assumption.ts';
 import type { Invocation } from '../../history/history.ts';
 import { countOf } from '../../history/text/plain-text.ts';
 import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
 import { withAssumptions } from '../core/assumptions.ts';
 import { finalPhaseStart } from '../core/cluster/phases.ts';
 import { Findings } from '../core/findings.ts';
+import { unreadWrites } from '../core/operations/final-reads.ts';
 import type { Verdict } from '../core/verdict.ts';
 import type { Log, LogGuarantee } from './log.ts';
 import type { ReportedOffset } from './partition-history.ts';
@@ -29,8 +29,7 @@ export const NO_LOST_RECORD: LogGuarantee = {
  * if its partition was read in the final phase or by a poll marked `final?`.
  *
  * Without a final read, lost and delayed records look the same, since an empty poll proves nothing. The verdict is then
- * `unknown` if consumers tried to reread the partition at the end. Otherwise it reports how many records went
- * unchecked.
+ * `unknown` if consumers tried to reread the partition at the end. Otherwise the records are unconfirmed.
  */
 function checkNoLostRecord(log: Log): Verdict {
   const findings = new Findings();
@@ -63,11 +62,15 @@ function checkNoLostRecord(log: Log): Verdict {
   const verdict = findings.verdict(exercised, whyVacuous);
   if (verdict.verdict === 'violated' || tails.size === 0) return verdict;
   const tail = `${countOf(exercised.neverPolled, 'acknowledged record')} that no consumer ever polled`;
-  if (finalPhaseStart(log.history) === undefined && triedFinalPolls(log, tails)) {
+  const isAllowed = log.dialect.allowUnreadWrites === true;
+  if (!isAllowed && finalPhaseStart(log.history) === undefined && triedFinalPolls(log, tails)) {
     const reason = `the final polls ended before they reached ${tail} (Jepsen: unseen). Poll for longer to tell lost records from delayed ones`;
     return { verdict: 'unknown', exercised, reason };
   }
-  return withAssumptions(verdict, [assume.declared(`no loss among ${tail}`)]);
+  const what = `no consumer ever polled ${countOf(exercised.neverPolled, 'acknowledged record')}`;
+  return withAssumptions(verdict, [
+    unreadWrites(what, 'End the test with polls that are marked `final?`', log.dialect),
+  ]);
 }
 
 /** Whether, after the last send began, a consumer went to the beginning of one of the partitions and then polled. */

@@ -5,7 +5,7 @@ import { listText } from '../../history/text/plain-text.ts';
 import { cite, sentence } from '../../history/text/sentence.ts';
 import { type Fields, isFields } from '../../history/text/values.ts';
 import type { Findings } from '../core/findings.ts';
-import { hasFinalMarks, isMarkedFinal } from '../core/operations/final-reads.ts';
+import { type FinalReadOptions, FinalReads, isMarkedFinal } from '../core/operations/final-reads.ts';
 import { endOf, startOf } from '../core/operations/precedence.ts';
 import { resultOf } from '../core/operations/values.ts';
 import { isAsAsked, ORDER_FIELDS, type Status, paymentStatus } from './payment-values.ts';
@@ -53,6 +53,11 @@ interface UnpaidRow {
   readonly list: Invocation;
 }
 
+/** A list, and the payments that it shows. */
+export type ShownList = readonly [Invocation, ReadonlySet<Payment>];
+
+export type FindFinalList = (without: Payment, account: unknown, after: number) => Invocation | undefined;
+
 /** A server may choose these fields, but a payment with a different value is a different payment. */
 const FIXED_FIELDS: readonly string[] = ['id', 'currency', ...ORDER_FIELDS];
 
@@ -83,12 +88,13 @@ export class Ledger {
   readonly #sharedIds = new Map<Payment, readonly [Payment, Invocation]>();
   readonly #unpaid = new Map<string, UnpaidRow>();
   readonly #changes = new Map<Payment, ShownField>();
-  /** For each account, the lists that may be final, with the payments that they show. */
-  readonly #lists = new Map<unknown, readonly (readonly [Invocation, ReadonlySet<Payment>])[]>();
-  #hasMarks = false;
+  /** For each account, the lists that are marked as final. */
+  readonly #marked = new Map<unknown, ShownList[]>();
+  readonly finals: FinalReads<ShownList>;
 
-  constructor(idOf: IdOf) {
+  constructor(idOf: IdOf, options: FinalReadOptions) {
     this.#idOf = idOf;
+    this.finals = new FinalReads('completeness', options);
   }
 
   addAttempt(attempt: Invocation): Payment {
@@ -115,7 +121,7 @@ export class Ledger {
    * @throws HistoryError for a row with an unknown status
    */
   addList(list: Invocation): readonly Fields[] {
-    this.#hasMarks ||= hasFinalMarks([list]);
+    this.finals.noteMarks(list);
     if (list.outcome !== 'ok') return [];
     const { account } = askedIn(list);
     const result = resultOf(list);
@@ -160,12 +166,8 @@ export class Ledger {
         paid.push(asked);
       }
     }
-    const lists = [...(this.#lists.get(identityOf(account)) ?? []), [list, listed] as const];
-    const last = Math.max(...lists.map(([one]) => startOf(one)));
-    this.#lists.set(
-      identityOf(account),
-      lists.filter(([one]) => isMarkedFinal(one) || startOf(one) === last),
-    );
+    this.finals.addRead(list, [list, listed], account);
+    if (isMarkedFinal(list)) this.#marked.getOrInsertComputed(identityOf(account), () => []).push([list, listed]);
     return paid;
   }
 
@@ -180,13 +182,13 @@ export class Ledger {
     return ORDER_FIELDS.some((name) => this.#parameters.has(name) || this.#shownNames.has(name));
   }
 
-  /** A final list of the account that began after an index, and does not show the payment. */
-  finalListWithout(payment: Payment, account: unknown, after: number): Invocation | undefined {
-    return this.#lists
-      .get(identityOf(account))
-      ?.find(
-        ([list, shown]) => (!this.#hasMarks || isMarkedFinal(list)) && startOf(list) > after && !shown.has(payment),
-      )?.[0];
+  /** Returns a function that finds a final list of an account that began after an index, and lacks a payment. */
+  finalListsWith(unmarked: readonly ShownList[]): FindFinalList {
+    const byAccount = Map.groupBy(unmarked, ([list]) => identityOf(askedIn(list)['account']));
+    return (payment, account, after) => {
+      const lists = byAccount.get(identityOf(account)) ?? this.#marked.get(identityOf(account));
+      return lists?.find(([list, shown]) => startOf(list) > after && !shown.has(payment))?.[0];
+    };
   }
 
   /** Counts the accepted payments as made, unless they are known to have failed. Call it when the history has ended. */

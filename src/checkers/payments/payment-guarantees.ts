@@ -13,6 +13,7 @@ import { withAssumptions } from '../core/assumptions.ts';
 import { Findings } from '../core/findings.ts';
 import type { Guarantee } from '../core/guarantee.ts';
 import { checkedOnline, ifViolated, type IncrementalCheck, overriding } from '../core/online/incremental-check.ts';
+import { type FinalReadOptions, startsFinalPhase } from '../core/operations/final-reads.ts';
 import { type CallRules, validated } from '../core/operations/validated.ts';
 import { valueError } from '../core/operations/values.ts';
 import { type Verdict, verdictOf, type Violated, withHints } from '../core/verdict.ts';
@@ -20,7 +21,7 @@ import { exactlyOnce } from '../exactly-once/exactly-once.ts';
 import { type ExactlyOnceCheck, NEWS_PER_COMPARISON } from '../exactly-once/exactly-once-check.ts';
 import { idempotentReplies } from '../exactly-once/idempotent-replies.ts';
 import { namingChargesByKey } from './charge-names.ts';
-import { type IdOf, Ledger, askedIn } from './ledger.ts';
+import { askedIn, type FindFinalList, type IdOf, Ledger } from './ledger.ts';
 import { type MutableCall, normalizing, requiringFields } from './normalizing.ts';
 import {
   ADVICE_ON_NAMES,
@@ -36,7 +37,7 @@ import {
 import { checkRefundsAndOrders } from './refunds-and-orders.ts';
 
 /** How a payment service differs from the default design. */
-export interface PaymentDesign {
+export interface PaymentDesign extends FinalReadOptions {
   /** Set this if one idempotency key may name a different payment in each account. Default: false. */
   readonly keysPerAccount?: boolean;
   /**
@@ -76,11 +77,11 @@ export function paymentGuarantees(design: PaymentDesign, hasProvider: boolean): 
     if (!isFields(payment) || payment['idempotencyKey'] === undefined) throw missingKey(payment, entry);
     return keysPerAccount ? [payment['account'], payment['idempotencyKey']] : payment['idempotencyKey'];
   };
-  const charges = ofCharges(listedOnce('charge', idOf));
+  const charges = ofCharges(listedOnce('charge', idOf, design));
   const listed: Guarantee = {
     ...charges,
     anomalies: { ...charges.anomalies, ...ANOMALIES },
-    ...checkedOnline(charges.online!.keeps, () => new PaymentCheck(idOf, ignoreFields)),
+    ...checkedOnline(charges.online!.keeps, () => new PaymentCheck(idOf, design)),
   };
   const replies = idempotentReplies({
     f: Object.keys(LIST_OF),
@@ -124,13 +125,16 @@ function ofCharges(guarantee: Guarantee): Guarantee {
   return { ...guarantee, anomalies, property: { name: 'exactly-once-charging', of: 'charges' } };
 }
 
-function listedOnce(f: keyof typeof LIST_OF, idOf: IdOf): Guarantee {
+function listedOnce(f: keyof typeof LIST_OF, idOf: IdOf, design: PaymentDesign): Guarantee {
+  const { lastReadsFinal, allowUnreadWrites } = design;
   const fields = { id: idOf, content: termsOf, scope: 'account' };
   return exactlyOnce({
     requests: { f, ...fields, finalErrors: [DECLINED] },
     reads: { f: LIST_OF[f], ...fields },
     matches: isAsAsked,
     requireRepeat: f === 'charge',
+    lastReadsFinal,
+    allowUnreadWrites,
     words: { noun: f === 'charge' ? sentence`charge` : sentence`refund` },
   });
 }
@@ -151,14 +155,15 @@ function asSettled(reply: unknown, entry: Operation, isStatusIgnored: boolean): 
 }
 
 /** Fills a ledger with the charges or the refunds, and checks that the rows which moved money appear exactly once. */
-function checkingLedger(f: keyof typeof LIST_OF, idOf: IdOf, ledger: Ledger): IncrementalCheck {
-  const check = listedOnce(f, idOf).online!.start() as ExactlyOnceCheck;
+function checkingLedger(f: keyof typeof LIST_OF, idOf: IdOf, design: PaymentDesign, ledger: Ledger): IncrementalCheck {
+  const check = listedOnce(f, idOf, design).online!.start() as ExactlyOnceCheck;
   return overriding(check, {
     invoke(call) {
       if (call.invoke.f === f) {
         const complete = check.invoke(call);
         const payment = ledger.addAttempt(call);
         return () => {
+          ledger.finals.addUpdate(call, askedIn(call)['account']);
           if (call.outcome === 'ok') ledger.addSuccess(payment, call);
           // A decline has ended a pending payment. The rows that stood for it had moved no money.
           if (payment.acceptedBy?.outcome === 'info') {
@@ -191,12 +196,12 @@ class PaymentCheck implements IncrementalCheck {
   /** The number of completions since the ledgers were last checked. */
   #news = 0;
 
-  constructor(idOf: IdOf, ignored: readonly string[]) {
-    this.#charges = new Ledger(idOf);
-    this.#refunds = new Ledger(idOf);
-    this.#chargesOnce = checkingLedger('charge', idOf, this.#charges);
-    this.#refundsOnce = checkingLedger('refund', idOf, this.#refunds);
-    this.#ignored = ignored;
+  constructor(idOf: IdOf, design: PaymentDesign) {
+    this.#charges = new Ledger(idOf, design);
+    this.#refunds = new Ledger(idOf, design);
+    this.#chargesOnce = checkingLedger('charge', idOf, design, this.#charges);
+    this.#refundsOnce = checkingLedger('refund', idOf, design, this.#refunds);
+    this.#ignored = design.ignoreFields ?? [];
   }
 
   invoke(call: Invocation): () => void {
@@ -210,6 +215,9 @@ class PaymentCheck implements IncrementalCheck {
 
   observe(entry: Operation): void {
     this.#chargesOnce.observe?.(entry);
+    if (!startsFinalPhase(entry)) return;
+    this.#refundsOnce.observe?.(entry);
+    this.#charges.finals.observe(entry);
   }
 
   violation(isThorough: boolean): Violated | undefined {
@@ -217,7 +225,7 @@ class PaymentCheck implements IncrementalCheck {
     const kept = this.#charges.payments.length + this.#refunds.payments.length;
     if (violation !== undefined || this.#news <= (isThorough ? 0 : NEWS_PER_COMPARISON * kept)) return violation;
     this.#news = 0;
-    return ifViolated(verdictOf(this.#checkLedgers(true).all(), { requests: kept }));
+    return ifViolated(verdictOf(this.#checkLedgers(undefined).all(), { requests: kept }));
   }
 
   end(): Verdict {
@@ -227,8 +235,14 @@ class PaymentCheck implements IncrementalCheck {
     const refunds = this.#refundsOnce.end();
     const { requests = 0, acknowledged = 0 } = refunds.exercised;
     const exercised = { ...charges.exercised, ...(requests > 0 && { refunds: requests }) };
-    const violations = [charges, refunds].flatMap((verdict) => ifViolated(verdict) ?? []);
-    const anomalies = [...violations.flatMap((one) => one.anomalies), ...this.#checkLedgers(false).all()];
+    const related = this.#charges.finals.decide((unmarked) =>
+      this.#checkLedgers(this.#charges.finalListsWith(unmarked)).verdict(exercised),
+    );
+    const parts = [charges, refunds, related];
+    const violations = parts.flatMap((verdict) => ifViolated(verdict) ?? []);
+    const undecided = parts.find((verdict) => verdict.verdict === 'unknown');
+    if (undecided !== undefined && violations.length === 0) return { ...undecided, exercised };
+    const anomalies = violations.flatMap((one) => one.anomalies);
     const untested =
       charges.verdict === 'vacuous'
         ? charges.reason
@@ -239,18 +253,19 @@ class PaymentCheck implements IncrementalCheck {
     if (anomalies.length > 0 && this.#sharesKeys()) hints.add(HINT_ON_KEYS);
     const found = verdictOf(anomalies, exercised, untested);
     const unchecked = [
+      ...parts.flatMap((verdict) => ('reason' in verdict ? [] : (verdict.assumed ?? []))).map(({ text }) => text),
       ...this.#charges.describeUnchecked('charge'),
       ...this.#refunds.describeUnchecked('refund'),
       ...(this.#ignored.length === 0 ? [] : [`differences in ${listText(this.#ignored)} do not matter`]),
     ];
-    return withAssumptions(withHints(found, [...hints]), unchecked.map(assume.declared));
+    return withAssumptions(withHints(found, [...hints]), [...new Set(unchecked)].map(assume.declared));
   }
 
-  #checkLedgers(isPrefix: boolean): Findings {
+  #checkLedgers(findFinalList: FindFinalList | undefined): Findings {
     const findings = new Findings();
     this.#charges.findAnomalies(findings);
     this.#refunds.findAnomalies(findings);
-    checkRefundsAndOrders(this.#charges, this.#refunds, isPrefix, findings);
+    checkRefundsAndOrders(this.#charges, this.#refunds, findFinalList, findings);
     return findings;
   }
 

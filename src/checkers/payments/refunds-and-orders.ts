@@ -7,7 +7,7 @@ import type { Fields } from '../../history/text/values.ts';
 import type { Findings } from '../core/findings.ts';
 import { endOf, startOf } from '../core/operations/precedence.ts';
 import { unitsOf } from './amounts.ts';
-import { firstShown, possibleCausesOf, type Ledger, type Payment, askedIn } from './ledger.ts';
+import { askedIn, type FindFinalList, firstShown, type Ledger, type Payment, possibleCausesOf } from './ledger.ts';
 import { isAsAsked, DECLINED, ORDER_FIELDS } from './payment-values.ts';
 
 /** A payment that is known to have happened. */
@@ -25,9 +25,15 @@ type RefundsOf = ReadonlyMap<Payment | undefined, readonly (readonly Invocation[
 /**
  * Reports refunds that no charge covers, and orders that were charged twice.
  *
- * @param isPrefix whether the history is still being recorded, so that a charge may yet get an id or be listed
+ * @param findFinalList undefined while the history is being recorded, so that a charge may yet get an id or be listed
  */
-export function checkRefundsAndOrders(charges: Ledger, refunds: Ledger, isPrefix: boolean, findings: Findings): void {
+export function checkRefundsAndOrders(
+  charges: Ledger,
+  refunds: Ledger,
+  findFinalList: FindFinalList | undefined,
+  findings: Findings,
+): void {
+  const isPrefix = findFinalList === undefined;
   const chargeOf = (refund: Invocation): Payment | undefined =>
     charges.requested(askedIn(refund)['account'], askedIn(refund)['charge'] ?? null, refund.invoke);
   const possible = refunds.payments.flatMap((refund) => [...Map.groupBy(undeclinedCausesOf(refund), chargeOf)]);
@@ -43,7 +49,7 @@ export function checkRefundsAndOrders(charges: Ledger, refunds: Ledger, isPrefix
   };
   const proven = Map.groupBy(provenIn(refunds.payments, termsOf), ({ attempt }) => chargeOf(attempt));
   for (const [charge, own] of proven)
-    if (charge !== undefined || !isPrefix) checkRefunds(charge, own, isPrefix ? undefined : charges, findings);
+    if (charge !== undefined || !isPrefix) checkRefunds(charge, own, findFinalList, findings);
   if (isPrefix && refunds.payments.length > 0) return;
   for (const charge of charges.payments) {
     const list = charge.refundedIn;
@@ -99,11 +105,11 @@ function amountOf(attempt: Invocation): bigint {
   return unitsOf(askedIn(attempt)['amount']) ?? 0n;
 }
 
-/** @param charges undefined while it is not known which lists are final */
+/** @param findFinalList undefined while it is not known which lists are final */
 function checkRefunds(
   charge: Payment | undefined,
   refunds: readonly Proven[],
-  charges: Ledger | undefined,
+  findFinalList: FindFinalList | undefined,
   findings: Findings,
 ): void {
   let causes = charge === undefined ? [] : undeclinedCausesOf(charge);
@@ -112,7 +118,7 @@ function checkRefunds(
     const { account, currency, charge: name } = askedIn(attempt);
     const refunded = sentence`${attempt} refunded ${cite.value(name)}`;
     causes = causes.filter((cause) => startOf(cause) <= at && isAsAsked({ account, currency }, askedIn(cause)));
-    const list = charge && charges?.finalListWithout(charge, account, at);
+    const list = charge && findFinalList?.(charge, account, at);
     const [cause] = causes;
     if (cause === undefined || list !== undefined)
       return findings.add('refund-without-charge', () =>

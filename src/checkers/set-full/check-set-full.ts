@@ -2,13 +2,15 @@ import { identityOf } from '../../history/canonical.ts';
 import type { History, Invocation } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.generated.ts';
 import { operationNoun } from '../../history/text/operation-sentence.ts';
+import { countOf } from '../../history/text/plain-text.ts';
 import { type Citable, cite, type Sentence, sentence } from '../../history/text/sentence.ts';
 import { NANOS_PER_MILLI } from '../../support/units.ts';
+import { withAssumptions } from '../core/assumptions.ts';
 import { HINT_ON_FAIL } from '../core/describe.ts';
 import { Findings } from '../core/findings.ts';
 import type { Guarantee } from '../core/guarantee.ts';
 import { checkedOnline, ifViolated, type IncrementalCheck } from '../core/online/incremental-check.ts';
-import { hasFinalMarks, HINT_ON_FINAL, isMarkedFinal } from '../core/operations/final-reads.ts';
+import { type FinalReadOptions, FinalReads, isMarkedFinal, unreadWrites } from '../core/operations/final-reads.ts';
 import { resultOf, returnedList, withOtherType } from '../core/operations/values.ts';
 import { type Anomaly, type Verdict, verdictOf, type Violated, withHints } from '../core/verdict.ts';
 
@@ -16,26 +18,30 @@ const MAX_LISTED = 5;
 
 /**
  * Jepsen's `set-full`, for a set or for messages spread by gossip: `add` or `broadcast` of an element, and `read` of all
- * elements. Reads may be stale, but an element that was acknowledged or read must be in every later final read (see
- * `finalReads`). If no read is marked `final?`, only the last read of the history is final, as in Jepsen.
+ * elements. Reads may be stale, but an element that was acknowledged or read must be in every later final read.
  * O(elements × reads).
  *
  * `check` throws a HistoryError if a read did not return a list.
  */
-export const SET_FULL: Guarantee = {
-  name: 'set-full',
-  promise:
-    'Every acknowledged element is eventually in the set exactly once, and the set contains nothing that was not added.',
-  evidence: 'black-box',
-  fields: ['final?'],
-  anomalies: {
-    lost: 'An element that was acknowledged or read is missing at the end.',
-    duplicate: 'A read returned an element more than once.',
-    unexpected: 'A read returned an element that no client had added.',
-    'aborted-read': 'A read returned an element although its addition failed.',
-  },
-  ...checkedOnline('every element and the latest read', () => new SetCheck()),
-};
+export function setFull(options: FinalReadOptions = {}): Guarantee {
+  return {
+    name: 'set-full',
+    promise:
+      'Every acknowledged element is eventually in the set exactly once, and the set contains nothing that was not added.',
+    evidence: 'black-box',
+    fields: ['final?'],
+    anomalies: {
+      lost: 'An element that was acknowledged or read is missing at the end.',
+      duplicate: 'A read returned an element more than once.',
+      unexpected: 'A read returned an element that no client had added.',
+      'aborted-read': 'A read returned an element although its addition failed.',
+    },
+    ...checkedOnline('every element and the latest read of each node', () => new SetCheck(options)),
+  };
+}
+
+/** Jepsen's `set-full`, as `workloads.set()` checks it. */
+export const SET_FULL: Guarantee = setFull();
 
 /**
  * What we know about one element. A set may have millions, so once an element is acknowledged we keep only a few
@@ -80,23 +86,29 @@ type WrongElement = { readonly read: Invocation; readonly value: unknown } & (
 class SetCheck implements IncrementalCheck {
   readonly #elements = new Map<unknown, Element>();
   readonly #wrong: WrongElement[] = [];
+  readonly #options: FinalReadOptions;
+  readonly #finals: FinalReads;
   #isLost = false;
-  #hasMarks = false;
   #hasTimes = false;
   #reads = 0;
   #markedReads = 0;
-  /** The successful read that began last, and the invocation index of the last successful read marked final. */
-  #lastRead: Invocation | undefined;
+  /** The invocation index of the last successful read marked final. */
   #lastMarked = -1;
+
+  constructor(options: FinalReadOptions) {
+    this.#options = options;
+    this.#finals = new FinalReads('completeness', options);
+  }
 
   invoke(call: Invocation): (() => void) | undefined {
     const { f, value, index, time } = call.invoke;
     this.#hasTimes ||= time !== index;
     if (f === 'read') {
-      this.#hasMarks ||= hasFinalMarks([call]);
+      this.#finals.noteMarks(call);
       return () => this.#completeRead(call);
     }
     if (f !== 'add' && f !== 'broadcast') return undefined;
+    this.#finals.addUpdate(call);
     const identity = identityOf(value);
     const known = this.#elements.get(identity);
     const element = known ?? elementOf(call.invoke);
@@ -109,15 +121,25 @@ class SetCheck implements IncrementalCheck {
     return () => this.#completeAddition(call, element);
   }
 
+  observe(entry: Operation): void {
+    this.#finals.observe(entry);
+  }
+
   violation(): Violated | undefined {
-    // Without `final?` marks, we only know which read is final once the history ends.
-    return this.#wrong.length > 0 || this.#isLost ? ifViolated(this.end(true)) : undefined;
+    // Without `final?` marks, we only know which reads are final once the history ends.
+    return this.#wrong.length > 0 || this.#isLost ? ifViolated(this.#verdict([])) : undefined;
   }
 
   end(hasMarksElsewhere = false): Verdict {
-    const isMarked = this.#hasMarks || hasMarksElsewhere;
-    const unmarkedFinal = isMarked ? undefined : this.#lastRead;
-    const lastFinal = unmarkedFinal?.invoke.index ?? this.#lastMarked;
+    this.#finals.hasMarks ||= hasMarksElsewhere;
+    return this.#finals.decide((unmarked) => this.#verdict(unmarked));
+  }
+
+  /** @param unmarked the final reads that carry no mark, in the order of their invocations */
+  #verdict(unmarked: readonly Invocation[]): Verdict {
+    const lastFinal = unmarked.at(-1)?.invoke.index ?? this.#lastMarked;
+    const findMiss = missesIn(unmarked);
+    let unread = 0;
     const lost = new Map<Invocation, Element[]>();
     const counts = { checkedElements: 0, staleElements: 0, millisecondsUntilStable: 0 };
     const added = { elements: 0, acknowledged: 0 };
@@ -125,10 +147,11 @@ class SetCheck implements IncrementalCheck {
       const { sources, okIndex, proofIndex, proofNanos, missed } = element;
       if (okIndex !== undefined || sources!.adds.some(({ outcome }) => outcome !== 'fail')) added.elements++;
       if (okIndex !== undefined) added.acknowledged++;
+      if (okIndex !== undefined && okIndex > lastFinal && element.seenIn === 0) unread++;
       if (proofIndex === undefined || proofIndex > lastFinal) continue;
       counts.checkedElements++;
       if (missed === undefined) continue;
-      const final = missed.latest === unmarkedFinal?.invoke ? unmarkedFinal : missed.final;
+      const final = unmarked.length === 0 ? missed.final : findMiss(element);
       if (final !== undefined) lost.getOrInsertComputed(final, () => []).push(element);
       else {
         counts.staleElements++;
@@ -138,7 +161,7 @@ class SetCheck implements IncrementalCheck {
     }
     const findings = new Findings();
     for (const wrong of this.#wrong) findings.add(wrong.kind, () => describeWrong(wrong, this.#elements));
-    const finalReads = unmarkedFinal === undefined ? this.#markedReads : 1;
+    const finalReads = this.#markedReads + unmarked.length;
     const verdict = verdictOf(
       [...findings.all(), ...[...lost].map(([read, missing]) => describeLoss(read, missing))],
       { ...added, reads: this.#reads, finalReads, ...counts },
@@ -148,14 +171,15 @@ class SetCheck implements IncrementalCheck {
           ? 'no final read succeeded after an acknowledged addition'
           : undefined,
     );
-    const hints = [
-      ...(findings.has('aborted-read') ? [HINT_ON_FAIL] : []),
-      ...(lost.size > 0 && !isMarked ? [HINT_ON_FINAL] : []),
-    ];
-    return withHints(verdict, hints);
+    const what = `no final read followed ${countOf(unread, 'acknowledged element')}`;
+    return withAssumptions(
+      withHints(verdict, findings.has('aborted-read') ? [HINT_ON_FAIL] : []),
+      unread === 0 ? [] : [unreadWrites(what, 'End the test with a final read', this.#options)],
+    );
   }
 
   #completeAddition(add: Invocation, element: Element): void {
+    this.#finals.addUpdate(add);
     if (add.outcome === 'ok') {
       element.okIndex ??= resultOf(add).index;
       prove(element, add);
@@ -168,12 +192,12 @@ class SetCheck implements IncrementalCheck {
   }
 
   #completeRead(read: Invocation): void {
-    this.#hasMarks ||= hasFinalMarks([read]);
+    this.#finals.noteMarks(read);
     if (read.outcome !== 'ok') return;
     const { invoke } = read;
     const isFinal = isMarkedFinal(read);
     this.#reads++;
-    if (invoke.index > (this.#lastRead?.invoke.index ?? -1)) this.#lastRead = read;
+    this.#finals.addRead(read, read);
     if (isFinal) this.#markedReads++;
     if (isFinal) this.#lastMarked = Math.max(this.#lastMarked, invoke.index);
     this.#scan(read);
@@ -216,6 +240,18 @@ class SetCheck implements IncrementalCheck {
       if (element.proofIndex === end) element.proofIndex = element.missed = undefined;
     } else if (possible.every(({ completion }) => completion === undefined)) element.sources!.doubt ??= read;
   }
+}
+
+/** Returns a function that finds the first of these reads that lacks an element although it was known to exist. */
+function missesIn(reads: readonly Invocation[]): (element: Element) => Invocation | undefined {
+  const returned = new Map<Invocation, ReadonlySet<unknown>>();
+  const elementsIn = (read: Invocation): ReadonlySet<unknown> => new Set(returnedList(resultOf(read)).map(identityOf));
+  return ({ value, proofIndex, missed }) =>
+    reads.find((read) => {
+      const { index } = read.invoke;
+      if (index < proofIndex! || index > missed!.latest.index) return false;
+      return !returned.getOrInsertComputed(read, elementsIn).has(identityOf(value));
+    });
 }
 
 function elementOf({ value, f, process, index }: Operation): Element {

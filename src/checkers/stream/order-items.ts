@@ -28,8 +28,6 @@ interface Conflict {
   readonly kind: 'lost' | 'reordered' | 'gap' | 'divergent-order' | 'stalled';
   /** Describes the conflict in a sentence without a full stop. */
   readonly describe: () => Sentence;
-  /** Whether the conflict depends on a final read. */
-  readonly isAtEnd?: boolean;
 }
 
 /** The readers whose position is the end of the log so far, each with the index of its next step. */
@@ -246,7 +244,6 @@ function previousOf({ reader: { steps, after }, step }: Delivery): StreamReader[
 function describeEarlyEnd(end: Invocation, missed: Item): Conflict {
   return {
     kind: missed.readers.length > 0 ? 'stalled' : 'lost',
-    isAtEnd: true,
     describe: () =>
       sentence`${end} is a final read and returned nothing, but the consumer had not reached ${name(missed)}, although ${known(missed)} before that fetch began`,
   };
@@ -313,7 +310,7 @@ function describeAlternatives(firsts: readonly Item[], conflicts: readonly Confl
     const cases = conflicts.map((one, i) => sentence`If ${name(firsts[i]!)} is first: ${one.describe()}`);
     return sentence`no order of the concurrent items ${cite.list(firsts.map(name))} explains all fetches. ${cite.join(cases, '. ')}`;
   };
-  return { kind: conflicts[0]!.kind, describe, isAtEnd: conflicts.some(({ isAtEnd }) => isAtEnd) };
+  return { kind: conflicts[0]!.kind, describe };
 }
 
 function conflict(kind: Conflict['kind'], describe: () => Sentence): Conflict {

@@ -4,7 +4,6 @@ import type { Process } from '../../history/operation.generated.ts';
 import { cite, sentence, type Sentence } from '../../history/text/sentence.ts';
 import { isFields } from '../../history/text/values.ts';
 import type { Findings } from '../core/findings.ts';
-import { finalReads } from '../core/operations/final-reads.ts';
 import { endOf, startOf } from '../core/operations/precedence.ts';
 import { invalidValue, resultOf, returnedList } from '../core/operations/values.ts';
 
@@ -82,7 +81,7 @@ export class Readers {
   readonly #findings: Findings;
 
   /** @throws HistoryError for a publish without an item, or a fetch with an invalid position or result */
-  constructor(history: History, atLeastOnce: boolean, findings: Findings) {
+  constructor(history: History, finals: ReadonlySet<Invocation>, atLeastOnce: boolean, findings: Findings) {
     this.#findings = findings;
     this.#publishes = Map.groupBy(history.of('publish'), ({ invoke }) => {
       if ((invoke.value ?? null) === null) throw invalidValue(invoke, 'an item other than null');
@@ -90,7 +89,7 @@ export class Readers {
     });
     for (const publishes of this.#publishes.values())
       for (const publish of publishes) if (publish.outcome === 'ok') this.#prove(publish.invoke.value, publish);
-    this.all = subscriptionsOf(history).map((subscription) => this.#read(subscription, atLeastOnce));
+    this.all = subscriptionsOf(history, finals).map((subscription) => this.#read(subscription, atLeastOnce));
   }
 
   get items(): readonly Item[] {
@@ -167,8 +166,7 @@ function describeDuplicate(value: unknown, by: Invocation, earlier: Invocation |
  * so its position is unknown.
  * @throws HistoryError for a fetch with an invalid position or result
  */
-function subscriptionsOf(history: History): readonly Subscription[] {
-  const finals = new Set(finalReads(history.of('fetch'), history.of('publish')));
+function subscriptionsOf(history: History, finals: ReadonlySet<Invocation>): readonly Subscription[] {
   const subscriptions: Subscription[] = [];
   const current = new Map<Process, Fetch[]>();
   const consumers = new Set<Process>();

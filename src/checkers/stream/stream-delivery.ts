@@ -1,11 +1,11 @@
-import { assume } from '../../history/assumption.ts';
-import type { History } from '../../history/history.ts';
+import type { History, Invocation } from '../../history/history.ts';
 import { countOf } from '../../history/text/plain-text.ts';
 import { sentence } from '../../history/text/sentence.ts';
+import { withAssumptions } from '../core/assumptions.ts';
 import { HINT_ON_FAIL } from '../core/describe.ts';
 import { Findings } from '../core/findings.ts';
 import type { Guarantee } from '../core/guarantee.ts';
-import { hasFinalMarks, HINT_ON_FINAL } from '../core/operations/final-reads.ts';
+import { type FinalReadOptions, FinalReads, isMarkedFinal, unreadWrites } from '../core/operations/final-reads.ts';
 import { type Verdict, withHints } from '../core/verdict.ts';
 import { ItemOrder } from './order-items.ts';
 import { Readers } from './readers.ts';
@@ -20,7 +20,8 @@ const HINT_ON_POSITION = '`after` takes a published item, not an offset; {"from"
  *
  * `check` throws a HistoryError for a publish without an item, or a fetch with an invalid position or result.
  */
-export function streamDelivery({ atLeastOnce = false }: { readonly atLeastOnce?: boolean } = {}): Guarantee {
+export function streamDelivery(options: { readonly atLeastOnce?: boolean } & FinalReadOptions = {}): Guarantee {
+  const { atLeastOnce = false } = options;
   return {
     name: 'stream-delivery',
     property: { name: 'consistency', of: 'the stream' },
@@ -38,19 +39,32 @@ export function streamDelivery({ atLeastOnce = false }: { readonly atLeastOnce?:
       'divergent-order': 'Consumers disagree about the sequence of items.',
       stalled: 'A consumer stopped receiving items before the end of the stream.',
     },
-    check: (history) => check(history, atLeastOnce),
+    check: (history) => check(history, atLeastOnce, options),
   };
 }
 
-function check(history: History, atLeastOnce: boolean): Verdict {
-  const findings = new Findings();
-  const { items, all: readers, counts, hasUnknownPosition } = new Readers(history, atLeastOnce, findings);
-  const order = new ItemOrder(items, readers, atLeastOnce);
-  let restsOnFinalRead = false;
-  for (const { kind, describe, isAtEnd = false } of order.conflicts()) {
-    findings.add(kind, () => sentence`${describe()}.`);
-    restsOnFinalRead ||= isAtEnd;
+function check(history: History, atLeastOnce: boolean, options: FinalReadOptions): Verdict {
+  const finals = new FinalReads('position', options);
+  for (const entry of history.nemesis()) finals.observe(entry);
+  for (const publish of history.of('publish')) finals.addUpdate(publish);
+  for (const fetch of history.of('fetch')) {
+    finals.noteMarks(fetch);
+    finals.addRead(fetch, fetch.outcome === 'ok' ? fetch : undefined);
   }
+  const marked = history.of('fetch').filter(isMarkedFinal);
+  return finals.decide((unmarked) => checkWith(new Set([...marked, ...unmarked]), history, atLeastOnce, options));
+}
+
+function checkWith(
+  finals: ReadonlySet<Invocation>,
+  history: History,
+  atLeastOnce: boolean,
+  options: FinalReadOptions,
+): Verdict {
+  const findings = new Findings();
+  const { items, all: readers, counts, hasUnknownPosition } = new Readers(history, finals, atLeastOnce, findings);
+  const order = new ItemOrder(items, readers, atLeastOnce);
+  for (const { kind, describe } of order.conflicts()) findings.add(kind, () => sentence`${describe()}.`);
   const acknowledged = items.filter(({ isAcknowledged }) => isAcknowledged);
   const { expected } = order;
   const verdict = findings.verdict(
@@ -58,20 +72,12 @@ function check(history: History, atLeastOnce: boolean): Verdict {
     expected === 0 ? 'no consumer read a part of the stream that must contain an acknowledged item' : undefined,
   );
   const unread = acknowledged.filter((item) => item.readers.length === 0).length;
-  if (verdict.verdict === 'holds' && unread > 0)
-    return {
-      ...verdict,
-      assumed: [
-        assume.declared(
-          `no loss among ${countOf(unread, 'acknowledged item')} that no consumer was required to receive`,
-        ),
-      ],
-    };
+  const what = `no consumer received ${countOf(unread, 'acknowledged item')}`;
+  const assumed = unread === 0 ? [] : [unreadWrites(what, 'End the test by fetching until nothing is left', options)];
   const hints = [
     ...(findings.has('failed') ? [HINT_ON_FAIL] : []),
     ...(hasUnknownPosition ? [HINT_ON_POSITION] : []),
     ...(findings.has('duplicate') ? [HINT_ON_REPEATS] : []),
-    ...(restsOnFinalRead && !hasFinalMarks(history.of('fetch')) ? [HINT_ON_FINAL] : []),
   ];
-  return withHints(verdict, hints);
+  return withAssumptions(withHints(verdict, hints), assumed);
 }

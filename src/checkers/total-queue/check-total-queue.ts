@@ -12,10 +12,16 @@ import { HINT_ON_FAIL } from '../core/describe.ts';
 import { Findings, withEvidence } from '../core/findings.ts';
 import type { Guarantee } from '../core/guarantee.ts';
 import { checkedOnline, ifViolated, type IncrementalCheck } from '../core/online/incremental-check.ts';
-import { hasFinalMarks, HINT_ON_FINAL, isMarkedFinal } from '../core/operations/final-reads.ts';
+import {
+  FINAL_READ_RULES,
+  type FinalReadOptions,
+  FinalReads,
+  isMarkedFinal,
+  unreadWrites,
+} from '../core/operations/final-reads.ts';
 import { endOf, startOf } from '../core/operations/precedence.ts';
 import { invalidValue, resultOf, returnedList, valueError } from '../core/operations/values.ts';
-import { type Verdict, verdictOf, type Violated, withHints } from '../core/verdict.ts';
+import { type Assumption, type Verdict, verdictOf, type Violated, withHints } from '../core/verdict.ts';
 import { QueueItem, Receipts } from './queue-item.ts';
 
 const HINT_ON_DUPLICATES = 'if the queue may redeliver items, check it with --at-least-once';
@@ -34,8 +40,8 @@ const HINT_ON_DUPLICATES = 'if the queue may redeliver items, check it with --at
  * `check` throws a HistoryError for a malformed value, or a list that is both an item and a batch. It also throws if
  * `ack` or `nack` is used on an undelivered item, or in a queue whose items are not unique.
  */
-export function totalQueue(options: { readonly atLeastOnce?: boolean } = {}): Guarantee {
-  checkOptions('totalQueue()', options, { atLeastOnce: is.boolean });
+export function totalQueue(options: { readonly atLeastOnce?: boolean } & FinalReadOptions = {}): Guarantee {
+  checkOptions('totalQueue()', options, { atLeastOnce: is.boolean, ...FINAL_READ_RULES });
   const { atLeastOnce = false } = options;
   return {
     name: 'total-queue',
@@ -58,7 +64,7 @@ export function totalQueue(options: { readonly atLeastOnce?: boolean } = {}): Gu
       atLeastOnce
         ? 'every item, since it may be redelivered at any time'
         : 'the items in the queue, the timed-out enqueues, and a window of recent operations',
-      () => new QueueCheck(atLeastOnce),
+      () => new QueueCheck(atLeastOnce, options),
     ),
   };
 }
@@ -73,6 +79,8 @@ class QueueCheck implements IncrementalCheck {
   /** Each item's deliveries, acks and nacks. Tracked only with `atLeastOnce`. */
   readonly #receipts = new Map<QueueItem, Receipts>();
   readonly #batches = new Batches((value) => this.#items.has(identityOf(value)));
+  readonly #options: FinalReadOptions;
+  readonly #finals: FinalReads;
   readonly #end = new QueueEnd();
   readonly #findings = new Findings();
   /** Items whose delivery was already reported. Reporting their loss too would show the same bug twice. */
@@ -86,15 +94,17 @@ class QueueCheck implements IncrementalCheck {
   #hasBatches = false;
   #hasForgotten = false;
 
-  constructor(atLeastOnce: boolean) {
+  constructor(atLeastOnce: boolean, options: FinalReadOptions) {
     this.#atLeastOnce = atLeastOnce;
+    this.#options = options;
+    this.#finals = new FinalReads('completeness', options);
   }
 
   invoke(call: Invocation): (() => void) | undefined {
     const { f, value = null } = call.invoke;
     if (f === 'dequeue' || f === 'drain') {
       this.#unknown[f]++;
-      this.#end.readMarks(call);
+      this.#finals.noteMarks(call);
       return () => this.#remove(call, f);
     }
     if (f !== 'enqueue' && f !== 'ack' && f !== 'nack') return undefined;
@@ -112,9 +122,17 @@ class QueueCheck implements IncrementalCheck {
     return this.#findings.counts.size === 0 ? undefined : ifViolated(this.#verdict(undefined));
   }
 
+  observe(entry: Operation): void {
+    this.#finals.observe(entry);
+  }
+
   end(hasMarksElsewhere = false): Verdict {
-    this.#end.hasMarks ||= hasMarksElsewhere;
-    return this.#verdict(this.#end.last());
+    this.#finals.hasMarks ||= hasMarksElsewhere;
+    const { marked, drain, empty } = this.#end;
+    if (this.#finals.hasMarks) return this.#verdict(marked);
+    // A drain says that it reached the end. A dequeue can come back empty by accident.
+    if (empty !== undefined && later(drain, empty) === empty) this.#finals.addRead(empty, empty);
+    return this.#finals.decide(([last]) => this.#verdict(last ?? drain));
   }
 
   forget(before: number): void {
@@ -141,7 +159,7 @@ class QueueCheck implements IncrementalCheck {
 
   #remove(removal: Invocation, f: 'dequeue' | 'drain'): void {
     if (removal.outcome !== 'info') this.#unknown[f]--;
-    this.#end.readMarks(removal);
+    this.#finals.noteMarks(removal);
     if (isEmptyQueue(removal)) this.#end.addEnd(removal);
     if (removal.outcome !== 'ok' && !isPartialDrain(removal)) return;
     const result = resultOf(removal);
@@ -233,31 +251,41 @@ class QueueCheck implements IncrementalCheck {
     const verdict = verdictOf(
       [...this.#findings.all(), ...losses.all()],
       { enqueued, dequeued, ...surplus, left: unchecked, ...(this.#hasAcks && { settled, held }) },
-      unchecked > 0 && end === undefined
-        ? `the queue was not drained, so the missing items may still be in it. End the test with a drain, or dequeue until the queue is empty${this.#end.hasMarks ? ', and mark that dequeue `final?`' : ''}`
+      unchecked > 0 && end === undefined && this.#options.allowUnreadWrites !== true
+        ? `the queue was not drained, so the missing items may still be in it. End the test with a drain, or dequeue until the queue is empty${this.#finals.hasMarks ? ', and mark that dequeue `final?`' : ''}`
         : dequeued === 0
           ? 'no item was dequeued'
           : undefined,
     );
-    const assumed = [
-      unchecked > 0 &&
-        `no loss among ${countOf(unchecked, 'acknowledged item')} enqueued after the last drain or taken by a dequeue of unknown outcome`,
-      held > 0 &&
-        `no loss among ${countOf(held, 'dequeued item')} without an ack, which a consumer may still hold. To check these items, drain after the redelivery timeout and mark the drain \`final?\``,
-    ].filter((text) => text !== false);
-    if (verdict.verdict === 'holds' && assumed.length > 0)
-      return withAssumptions(verdict, assumed.map(assume.declared));
     const hints = [
       this.#findings.has('aborted') && HINT_ON_FAIL,
       this.#findings.has('duplicated') && HINT_ON_DUPLICATES,
-      !isExcused && !this.#end.hasMarks && end?.invoke.f === 'dequeue' && HINT_ON_FINAL,
     ].filter((text) => text !== false);
-    return withHints(verdict, hints);
+    return withAssumptions(withHints(verdict, hints), this.#assumptions(left, held, unchecked - left));
+  }
+
+  #assumptions(left: number, held: number, inDoubt: number): readonly Assumption[] {
+    const assumed: Assumption[] = [];
+    if (left > 0) {
+      const what = `no drain followed ${countOf(left, 'acknowledged item')}`;
+      assumed.push(unreadWrites(what, 'End the test with a drain', this.#options));
+    }
+    // These items were not lost, since they have been dequeued, and a consumer has until its timeout to answer.
+    if (held > 0)
+      assumed.push(
+        assume.declared(
+          `consumers still hold ${countOf(held, 'dequeued item')} without an ack. To check these items, drain after the redelivery timeout and mark the drain \`final?\``,
+        ),
+      );
+    // An unknown outcome says that the dequeue may have taken effect.
+    if (inDoubt > 0)
+      assumed.push(assume.declared(`dequeues of unknown outcome took ${countOf(inDoubt, 'missing item')}`));
+    return assumed;
   }
 
   /** The number of items that removals of unknown outcome may have taken for good, or may still hold. */
   #inDoubt(): number {
-    if (this.#atLeastOnce && (!this.#hasAcks || this.#end.hasMarks)) return 0;
+    if (this.#atLeastOnce && (!this.#hasAcks || this.#finals.hasMarks)) return 0;
     const { dequeue, drain } = this.#unknown;
     return drain > 0 || (dequeue > 0 && this.#hasBatches) ? Infinity : dequeue;
   }
@@ -299,11 +327,11 @@ class QueueCheck implements IncrementalCheck {
 
 /** Finds the last removal that showed the queue to be empty: a drain, or a dequeue that returned nothing. */
 class QueueEnd {
-  hasMarks = false;
-  #marked: Invocation | undefined;
-  #drain: Invocation | undefined;
+  /** The last that is marked `final?`, and the last other drain. */
+  marked: Invocation | undefined;
+  drain: Invocation | undefined;
   /**
-   * The empty dequeues that `last` may still pick, in completion order. A dequeue is dropped once another one both
+   * The empty dequeues that `empty` may still pick, in completion order. A dequeue is dropped once another one both
    * begins and completes later.
    */
   readonly #empty: Invocation[] = [];
@@ -315,29 +343,19 @@ class QueueEnd {
     this.#lastMove = Math.max(this.#lastMove, startOf(call));
   }
 
-  /** Call this for every dequeue or drain, both at invocation and at completion. */
-  readMarks(removal: Invocation): void {
-    this.hasMarks ||= hasFinalMarks([removal]);
-  }
-
   /** Records a successful drain or an empty dequeue. Call it in completion order. */
   addEnd(removal: Invocation): void {
-    if (isMarkedFinal(removal)) this.#marked = later(this.#marked, removal);
-    else if (removal.invoke.f === 'drain') this.#drain = later(this.#drain, removal);
+    if (isMarkedFinal(removal)) this.marked = later(this.marked, removal);
+    else if (removal.invoke.f === 'drain') this.drain = later(this.drain, removal);
     else {
       while (this.#empty.length > 0 && startOf(this.#empty.at(-1)!) < startOf(removal)) this.#empty.pop();
       this.#empty.push(removal);
     }
   }
 
-  /**
-   * Returns the last removal that showed the queue to be empty. A dequeue can come back empty by accident, so an
-   * unmarked dequeue counts only if no item is enqueued or dequeued after it.
-   */
-  last(): Invocation | undefined {
-    if (this.hasMarks) return this.#marked;
-    const empty = this.#empty.find((dequeue) => endOf(dequeue) > this.#lastMove);
-    return empty === undefined ? this.#drain : later(this.#drain, empty);
+  /** The last unmarked empty dequeue after which no item was enqueued or dequeued. */
+  get empty(): Invocation | undefined {
+    return this.#empty.find((dequeue) => endOf(dequeue) > this.#lastMove);
   }
 }
 

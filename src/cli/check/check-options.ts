@@ -31,6 +31,8 @@ const OPTION_OF_FLAG: Readonly<Partial<Record<keyof CheckFlags, keyof WorkloadOp
   isolation: 'isolation',
   allLevels: 'allLevels',
   allowStaleFinalReads: 'allowStaleFinalReads',
+  lastReadsFinal: 'lastReadsFinal',
+  allowUnreadWrites: 'allowUnreadWrites',
   assume: 'assume',
   maxStaleness: 'maxStaleness',
   cache: 'cache',

@@ -17,7 +17,10 @@ import type { CheckOptions } from './check-options.ts';
 
 /** Inferred options, with the source of each. */
 export interface InferredCheck {
-  readonly options: Pick<CheckOptions, 'workload' | 'isolation' | 'claim' | 'total' | 'accounts' | 'negativeBalances'>;
+  readonly options: Pick<
+    CheckOptions,
+    'workload' | 'isolation' | 'claim' | 'total' | 'accounts' | 'negativeBalances' | 'lastReadsFinal'
+  >;
   /** The systems among which `claim` is found. */
   readonly catalog?: Catalog;
   /** The options as flags, and what they were inferred from. */
@@ -37,6 +40,9 @@ const JEPSEN_LEVELS: Readonly<Record<string, string>> = {
 };
 
 const RECOGNIZED: readonly string[] = [...MAELSTROM_WORKLOADS, ...Object.keys(JEPSEN_LEVELS)];
+
+/** The workloads that Jepsen and Maelstrom end with reads, after a wait for recovery. Not all of them mark those reads. */
+const ENDING_WITH_READS: readonly string[] = ['broadcast', 'g-set', 'g-counter', 'pn-counter'];
 
 /** The guarantee of etcd, and Maelstrom's default level. */
 const STRICT = 'strict-serializable';
@@ -72,7 +78,13 @@ export async function inferCheck(
   const reasons = found.source === undefined ? [] : [`--workload ${found.workload}, from ${found.source}`];
   const isMaelstrom = TRANSACTIONAL.includes(found.workload);
   const usual = isMaelstrom ? STRICT : JEPSEN_LEVELS[found.workload];
-  if (usual === undefined) return { options: { workload: found.workload }, assumption: reasons[0]! };
+  if (usual === undefined) {
+    const lastReadsFinal = ENDING_WITH_READS.includes(found.workload);
+    return {
+      options: { workload: found.workload, ...(lastReadsFinal && { lastReadsFinal }) },
+      assumption: reasons[0]!,
+    };
+  }
 
   const levels = /^[ {]:consistency-models\s+[[(]([^\])]*)/m.exec(log)?.[1]?.match(/[^\s:]+/g) ?? [];
   if (levels.length > 1)

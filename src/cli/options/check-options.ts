@@ -65,6 +65,14 @@ export const CHECK_OPTIONS = {
     '--allow-stale-final-reads',
     'with --isolation: reads that are marked final? may be as stale as the level allows',
   ),
+  lastReadsFinal: toggle(
+    '--last-reads-final',
+    'with workloads whose reads may lag: no read is marked final?, but the store had caught up before the last read of each replica',
+  ),
+  allowUnreadWrites: toggle(
+    '--allow-unread-writes',
+    'with workloads that look for lost writes: pass although no read could have shown some acknowledged writes',
+  ),
   assume: repeated(
     text(
       '--assume <what>',

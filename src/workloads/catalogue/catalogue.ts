@@ -1,3 +1,4 @@
+import { FINAL_READ_OPTIONS } from '../../checkers/core/operations/final-reads.ts';
 import type { LinearizabilityOptions } from '../../checkers/linearizability/check-linearizability.ts';
 import { LINEARIZABLE_OPTIONS } from '../../checkers/linearizability/linearizable.ts';
 import { SESSION_GUARANTEES } from '../../checkers/sessions/check-session-guarantees.ts';
@@ -63,9 +64,10 @@ export interface CatalogueEntry {
   readonly accepts?: (invoke: Operation, options: WorkloadOptions) => boolean;
 }
 
-const SET = { options: ['fs', 'onlyFinalReads', 'readPercent'], hasKeys: true } as const;
+const SET = { options: ['fs', 'onlyFinalReads', 'readPercent', ...FINAL_READ_OPTIONS], hasKeys: true } as const;
 const KEYED = { options: ['fs'], hasKeys: true } as const;
-const DELIVERY = { options: ['fs', 'atLeastOnce'], hasKeys: true } as const;
+const EVENTUAL = { options: ['fs', ...FINAL_READ_OPTIONS], hasKeys: true } as const;
+const DELIVERY = { options: ['fs', 'atLeastOnce', ...FINAL_READ_OPTIONS], hasKeys: true } as const;
 const REPLICA_OPTIONS = ['fs', 'cache', 'initial'] as const;
 
 /**
@@ -93,8 +95,8 @@ export const CATALOGUE: readonly CatalogueEntry[] = [
   { name: 'set', aliases: ['set-full', 'g-set'], ...SET, create: set },
   { name: 'broadcast', ...SET, create: (options) => set({ ...options, broadcast: true }) },
   { name: 'counter', ...KEYED, create: () => counter() },
-  { name: 'g-counter', ...KEYED, create: () => counter({ eventual: true }) },
-  { name: 'pn-counter', ...KEYED, create: () => counter({ eventual: true, decrements: true }) },
+  { name: 'g-counter', ...EVENTUAL, create: (options) => counter({ ...options, eventual: true }) },
+  { name: 'pn-counter', ...EVENTUAL, create: (options) => counter({ ...options, eventual: true, decrements: true }) },
   {
     name: 'convergence',
     options: [
@@ -106,6 +108,7 @@ export const CATALOGUE: readonly CatalogueEntry[] = [
       'timestamps',
       'initial',
       'allowResurrection',
+      ...FINAL_READ_OPTIONS,
     ],
     create: convergent,
     hasKeys: true,
@@ -119,7 +122,16 @@ export const CATALOGUE: readonly CatalogueEntry[] = [
   { name: 'kafka', options: ['fs', ...KAFKA_OPTIONS], create: kafka },
   {
     name: 'payments',
-    options: ['fs', 'accounts', 'retryPercent', 'conflictPercent', 'provider', 'keysPerAccount', 'ignoreFields'],
+    options: [
+      'fs',
+      'accounts',
+      'retryPercent',
+      'conflictPercent',
+      'provider',
+      'keysPerAccount',
+      'ignoreFields',
+      ...FINAL_READ_OPTIONS,
+    ],
     create: payments,
     alsoChecks: ['refund', 'list-refunds'],
   },

@@ -20,6 +20,7 @@ import {
   wholeValue,
   withTransactions,
 } from '../../checkers/core/operations/accesses.ts';
+import { FINAL_READ_RULES, type FinalReadOptions } from '../../checkers/core/operations/final-reads.ts';
 import { isEmpty } from '../../checkers/core/operations/signatures.ts';
 import { validated } from '../../checkers/core/operations/validated.ts';
 import { microsOf } from '../../checkers/core/operations/values.ts';
@@ -36,7 +37,7 @@ import type { Workload } from '../workload.ts';
 
 export interface ConvergentOptions<Rule = ConflictRule | 'unknown'> extends Pick<
   ConvergedValuesOptions,
-  'clockErrorMicros' | 'timestamps' | 'initial' | 'allowResurrection'
+  'clockErrorMicros' | 'timestamps' | 'initial' | 'allowResurrection' | keyof FinalReadOptions
 > {
   /**
    * The store's rule for conflicts, as in {@link convergedValues}, or `unknown` to check only that replicas agree.
@@ -89,14 +90,22 @@ export function convergent<const Rule extends ConflictRule | 'unknown' = 'unknow
     allowResurrection: is.boolean,
     unordered: is.boolean,
     settleMicros: is.nonNegative,
+    ...FINAL_READ_RULES,
   });
-  const { conflicts, settleMicros } = options;
+  const { conflicts, settleMicros, lastReadsFinal } = options;
   const isSet = SET_RULES.some((rule) => rule === conflicts);
   const isCache = conflicts === 'cache';
   const { unordered = isSet || conflicts === 'siblings' } = options;
   // A set has no order, but a replica that repeats an element differs from one that doesn't.
   const normalize = options.unordered === true ? withSets : withoutOrder;
-  const settings = { ...(settleMicros !== undefined && { settleMicros }), ...(unordered && { normalize }) };
+  // Misses are not compared, so a cache need not show every key.
+  const allowUnreadWrites = isCache || options.allowUnreadWrites;
+  const settings = {
+    lastReadsFinal,
+    allowUnreadWrites,
+    ...(settleMicros !== undefined && { settleMicros }),
+    ...(unordered && { normalize }),
+  };
   const agreement = {
     ...convergence(settings),
     check(history: History) {
@@ -239,10 +248,11 @@ function valueGuarantees({ conflicts: stated, unordered, ...options }: Convergen
   if ((rule === undefined || rule === 'unknown') && unused !== undefined)
     throw new TypeError(`"${unused[0]}" needs a rule for conflicts: use --conflicts (\`conflicts\`)`);
   if (rule === 'unknown') return [];
-  const under = (conflicts: ConflictRule, operations?: KeyOperations): Guarantee => {
+  const under = (conflicts: ConflictRule, operations?: KeyOperations, declared?: FinalReadOptions): Guarantee => {
     const isRegister = conflicts === 'last-writer-wins' || conflicts === 'cache';
     return convergedValues({
       ...options,
+      ...declared,
       conflicts,
       ...(operations && { operations }),
       ...(unordered && isRegister && { normalize: withSets }),
@@ -252,8 +262,10 @@ function valueGuarantees({ conflicts: stated, unordered, ...options }: Convergen
     if (rule !== undefined && rule !== 'unknown') return under(rule, operationsUnder(rule, history)).check(history);
     const { conflicts, isFitting } = history.view(impliedRule) ?? {};
     if (conflicts !== undefined) {
-      const judge = (one: ConflictRule): Verdict => under(one, operationsUnder(one, history)).check(history);
-      const verdict = judge(conflicts);
+      const verdict = under(conflicts, operationsUnder(conflicts, history)).check(history);
+      // Whether a rule fits the values doesn't depend on whether the last reads are known to be final.
+      const judge = (one: ConflictRule): Verdict =>
+        under(one, operationsUnder(one, history), { lastReadsFinal: true }).check(history);
       // Nobody has said which update wins a race, so neither may lose one.
       for (const stricter of verdict.verdict === 'holds' && SET_RULES.includes(conflicts) ? RACE_RULES : []) {
         const other = judge(stricter);
@@ -262,14 +274,21 @@ function valueGuarantees({ conflicts: stated, unordered, ...options }: Convergen
         return { verdict: 'unknown', exercised: verdict.exercised, reason };
       }
       const implied = `the rule for conflicts is ${conflicts}. State another with --conflicts (\`conflicts\`), or "unknown" if the updates mean something else`;
-      if (isFitting || verdict.verdict !== 'violated') return withAssumptions(verdict, [assume.declared(implied)]);
+      if (isFitting || judge(conflicts).verdict !== 'violated')
+        return withAssumptions(verdict, [assume.declared(implied)]);
     }
     const { transactions, updates } = history.view(classify);
     const operations = withTransactions(
       { reads: wholeValues(READS), writes: wholeValues(updates) },
       { names: transactions },
     );
-    return checkTraces(history, { operations, settleMicros, storing: [...OVERWRITES, ...INSERTIONS], advice: NO_RULE });
+    return checkTraces(history, {
+      ...options,
+      operations,
+      settleMicros,
+      storing: [...OVERWRITES, ...INSERTIONS],
+      advice: NO_RULE,
+    });
   }
   const promise =
     "Reads return only written values, and after recovery, each key has a value that its updates explain under the store's rule for conflicts.";

@@ -1,5 +1,6 @@
 import { forEachKey } from '../../checkers/core/each-key.ts';
 import type { Guarantee } from '../../checkers/core/guarantee.ts';
+import { FINAL_READ_OPTIONS, type FinalReadOptions } from '../../checkers/core/operations/final-reads.ts';
 import { MALFORMED_RESULTS, reportingMalformedResults } from '../../checkers/core/operations/malformed-results.ts';
 import { listOf } from '../../checkers/core/operations/signatures.ts';
 import { validated } from '../../checkers/core/operations/validated.ts';
@@ -19,7 +20,7 @@ import type { Workload } from '../workload.ts';
 import { checkWorkloadOptions } from './options.ts';
 
 /** The options of `queue` and `stream`. */
-export interface QueueOptions {
+export interface QueueOptions extends FinalReadOptions {
   /** Whether an item may be delivered more than once. Default: false. */
   readonly atLeastOnce?: boolean;
 }
@@ -54,7 +55,7 @@ export interface QueueCalls<Item = number> {
 export function queue<Padded extends boolean | number = false>(
   given: QueueOptions & PaddingOptions<Padded> = {},
 ): Workload<QueueCalls<StoredValue<NoInfer<Padded>>>> {
-  checkWorkloadOptions('queue()', given, ['atLeastOnce', 'padding']);
+  checkWorkloadOptions('queue()', given, ['atLeastOnce', 'padding', ...FINAL_READ_OPTIONS]);
   const { padding, ...options } = given;
   return {
     name: 'queue',
@@ -106,7 +107,7 @@ export interface StreamCalls<Item = number> {
 export function stream<Padded extends boolean | number = false>(
   given: QueueOptions & PaddingOptions<Padded> = {},
 ): Workload<StreamCalls<StoredValue<NoInfer<Padded>>>> {
-  checkWorkloadOptions('stream()', given, ['atLeastOnce', 'padding']);
+  checkWorkloadOptions('stream()', given, ['atLeastOnce', 'padding', ...FINAL_READ_OPTIONS]);
   const { padding, ...options } = given;
   return {
     name: 'stream',
@@ -138,7 +139,7 @@ export function stream<Padded extends boolean | number = false>(
   };
 }
 
-export interface KafkaOptions extends Pick<KeyOptions, 'maxWritesPerKey'> {
+export interface KafkaOptions extends Pick<KeyOptions, 'maxWritesPerKey'>, Pick<FinalReadOptions, 'allowUnreadWrites'> {
   /** The number of partitions in use at a time. Default: 2. */
   readonly partitions?: number;
   /** Whether clients poll only at the end. Default: false. */
@@ -159,7 +160,13 @@ export interface KafkaCalls<Value = number> {
   poll(): readonly [readonly ['poll', recordsByPartition: Readonly<Record<string, readonly KafkaRecord<Value>[]>>]];
 }
 
-export const KAFKA_OPTIONS = ['partitions', 'maxWritesPerKey', 'onlyFinalReads', 'finalPolls'] as const;
+export const KAFKA_OPTIONS = [
+  'partitions',
+  'maxWritesPerKey',
+  'onlyFinalReads',
+  'finalPolls',
+  'allowUnreadWrites',
+] as const;
 
 /**
  * The Kafka workload from Jepsen and Maelstrom. `assign` takes a list of partitions. `send` takes `[["send", partition,
@@ -179,7 +186,13 @@ export function kafka<Padded extends boolean | number = false>(
   options: KafkaOptions & PaddingOptions<Padded> = {},
 ): Workload<KafkaCalls<StoredValue<NoInfer<Padded>>>> {
   checkWorkloadOptions('kafka()', options, [...KAFKA_OPTIONS, 'padding']);
-  const { partitions = 2, maxWritesPerKey, onlyFinalReads = false, finalPolls = FINAL_FETCHES } = options;
+  const {
+    partitions = 2,
+    maxWritesPerKey,
+    onlyFinalReads = false,
+    finalPolls = FINAL_FETCHES,
+    allowUnreadWrites,
+  } = options;
   const poll: DrawnOperation = ['poll', [['poll']]];
   return {
     name: 'kafka',
@@ -194,9 +207,10 @@ export function kafka<Padded extends boolean | number = false>(
       crash: { access: 'local' },
       'debug-topic-partitions': { access: 'local' },
     },
-    guarantees: [...logGuarantees().map(ifTransacting), ...[COMPLETE_POLLS, COMMITTED_OFFSETS].map(ifCommitting)].map(
-      validatedSteps,
-    ),
+    guarantees: [
+      ...logGuarantees({ allowUnreadWrites }).map(ifTransacting),
+      ...[COMPLETE_POLLS, COMMITTED_OFFSETS].map(ifCommitting),
+    ].map(validatedSteps),
     generator(random) {
       const keys = new RotatingKeys(partitions, maxWritesPerKey);
       /** The generation of keys that each client is assigned. */

@@ -1,5 +1,6 @@
 import { converging } from '../../checkers/convergence/convergence.ts';
 import { forEachKey } from '../../checkers/core/each-key.ts';
+import { FINAL_READ_OPTIONS, type FinalReadOptions } from '../../checkers/core/operations/final-reads.ts';
 import { isInteger } from '../../checkers/core/operations/integer.ts';
 import { listOf, type Shape } from '../../checkers/core/operations/signatures.ts';
 import { validated } from '../../checkers/core/operations/validated.ts';
@@ -12,7 +13,7 @@ import {
   type LinearizableOptions,
 } from '../../checkers/linearizability/linearizable.ts';
 import { specOf } from '../../checkers/linearizability/specs/catalog.ts';
-import { SET_FULL } from '../../checkers/set-full/check-set-full.ts';
+import { setFull } from '../../checkers/set-full/check-set-full.ts';
 import { UNIQUE_IDS } from '../../checkers/unique-ids/check-unique-ids.ts';
 import type { NoOptions } from '../../support/options.ts';
 import { sorted } from '../copies.ts';
@@ -20,7 +21,7 @@ import { type PaddingOptions, paddingOf, type StoredValue } from '../padding.ts'
 import type { Workload } from '../workload.ts';
 import { checkWorkloadOptions } from './options.ts';
 
-export interface SetOptions<Broadcast extends boolean = boolean> {
+export interface SetOptions<Broadcast extends boolean = boolean> extends FinalReadOptions {
   /** Reads the set only at the end. Otherwise, reads make up most of a long run's history. Default: false. */
   readonly onlyFinalReads?: boolean;
   /** The percentage of operations that are reads. Default: 20. */
@@ -54,7 +55,13 @@ export type SetCalls<Broadcast extends boolean = false, Element = number> = Broa
 export function set<Broadcast extends boolean = false, Padded extends boolean | number = false>(
   options: SetOptions<Broadcast> & PaddingOptions<Padded> = {},
 ): Workload<SetCalls<NoInfer<Broadcast>, StoredValue<NoInfer<Padded>>>> {
-  checkWorkloadOptions('set()', options, ['onlyFinalReads', 'readPercent', 'broadcast', 'padding']);
+  checkWorkloadOptions('set()', options, [
+    'onlyFinalReads',
+    'readPercent',
+    'broadcast',
+    'padding',
+    ...FINAL_READ_OPTIONS,
+  ]);
   const { onlyFinalReads = false, readPercent = 20, broadcast = false } = options;
   const add = broadcast ? 'broadcast' : 'add';
   return {
@@ -62,7 +69,7 @@ export function set<Broadcast extends boolean = false, Padded extends boolean | 
     operations: { add: { access: 'write' }, broadcast: { access: 'write' }, read: { access: 'read' } },
     guarantees: [
       converging(
-        validated(forEachKey(SET_FULL), {
+        validated(forEachKey(setFull(options)), {
           shapes: { read: { result: listOf('a list') } },
           takesNothing: ['read'],
           returnsNothing: ['add', 'broadcast'],
@@ -83,7 +90,7 @@ const INTEGER: Shape = { expected: 'an integer', fits: isInteger };
 /** A counter that does not exist yet reads as null. */
 const SUM: Shape = { ...INTEGER, fits: (value) => value === null || isInteger(value) };
 
-export interface CounterOptions {
+export interface CounterOptions extends FinalReadOptions {
   /** Whether replicas may lag, so that only final reads are checked. Default: false. */
   readonly eventual?: boolean;
   /** Whether negative amounts are generated too. Default: false. */
@@ -112,9 +119,13 @@ export function counter(options: CounterOptions = {}): Workload<{
   add(amount: number): unknown;
   read(): number;
 }> {
-  checkWorkloadOptions('counter()', options, ['eventual', 'decrements']);
-  const { eventual = false, decrements = false } = options;
-  const bounds = validated(forEachKey(counterBounds({ eventual })), {
+  checkWorkloadOptions('counter()', options, [
+    'eventual',
+    'decrements',
+    ...(options.eventual ? FINAL_READ_OPTIONS : []),
+  ]);
+  const { eventual = false, decrements = false, ...declared } = options;
+  const bounds = validated(forEachKey(counterBounds({ eventual, ...declared })), {
     shapes: { ...updateShapes(INTEGER), read: { result: SUM } },
     takesNothing: ['read'],
     returnsNothing: COUNTER_UPDATES,

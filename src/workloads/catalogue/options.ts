@@ -1,3 +1,4 @@
+import { FINAL_READ_RULES } from '../../checkers/core/operations/final-reads.ts';
 import { LINEARIZABILITY_OPTIONS } from '../../checkers/linearizability/check-linearizability.ts';
 import { REENTRY_MODES } from '../../checkers/leases/lease-spec.ts';
 import { SESSION_GUARANTEES } from '../../checkers/sessions/check-session-guarantees.ts';
@@ -7,6 +8,7 @@ import { checkOptions, is, type OptionRule } from '../../support/options.ts';
 /** An option has one meaning in all workloads that take it. */
 const RULES: Readonly<Record<string, OptionRule>> = {
   ...LINEARIZABILITY_OPTIONS,
+  ...FINAL_READ_RULES,
   accounts: is.either(is.positiveInteger, is.listOf(is.anything)),
   allLevels: is.boolean,
   allowStaleFinalReads: is.boolean,

@@ -1,3 +1,4 @@
+import { FINAL_READ_OPTIONS } from '../../checkers/core/operations/final-reads.ts';
 import { type PaymentDesign, paymentGuarantees } from '../../checkers/payments/payment-guarantees.ts';
 import { DECLINED } from '../../checkers/payments/payment-values.ts';
 import { found, isFields, phrase, plainValue } from '../../history/text/values.ts';
@@ -67,6 +68,7 @@ export function payments(options: PaymentsOptions = {}): Workload<PaymentCalls> 
     'provider',
     'keysPerAccount',
     'ignoreFields',
+    ...FINAL_READ_OPTIONS,
   ]);
   const { accounts = 3, retryPercent = 40, conflictPercent = 0, provider = false, keysPerAccount = false } = options;
   const names = Array.from({ length: accounts }, (_, i) => `account-${i}`);

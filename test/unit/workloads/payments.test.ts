@@ -1,5 +1,4 @@
 import { expect, test } from 'vitest';
-import { HINT_ON_FINAL } from '../../../src/checkers/core/operations/final-reads.ts';
 import { payments } from '../../../src/workloads/catalogue/payments.ts';
 import { script, summaryOf, verdictsOn } from '../../helpers/messaging/script.ts';
 import { monitorAll } from '../../helpers/online.ts';
@@ -33,9 +32,13 @@ test('online, a marked read that lacks a charge is reported at once', () => {
   expect(monitorAll(payments().guarantees[0]!, operations, { checkEvery: 1 }).reportedAfter).toBe(4);
 });
 
-test('the hint on marks is given only for a history without them', () => {
-  expect(verdictsOn(payments(), `${PAID}; ${list('a')}`)[0]).toHaveProperty('hints', [HINT_ON_FINAL]);
-  expect(verdictsOn(payments(), OMITS_FIRST)[0]).not.toHaveProperty('hints');
+test('an unmarked last list may lag, unless it is declared final', () => {
+  const lagging = `${PAID}; ${list('a')}`;
+  expect(verdictsOn(payments(), lagging)[0]).toMatchObject({
+    verdict: 'unknown',
+    reason: expect.stringContaining('--last-reads-final'),
+  });
+  expect(verdictsOn(payments({ lastReadsFinal: true }), lagging)[0]).toHaveProperty('anomalies.0.kind', 'lost');
 });
 
 test.each([

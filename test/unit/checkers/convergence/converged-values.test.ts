@@ -120,8 +120,9 @@ describe('the order of writes', () => {
 
   test('a run on other machines has no bound', () => {
     const { operations } = second(first()).perform(2, 'read', null, 1).history();
-    expect(summary(LAST, operations)).toBe(REPLACED);
-    expect(summary(LAST, operations.with(0, { ...operations[0]!, hasRemoteClocks: true }))).toBe('unknown');
+    const declared = { ...LAST, lastReadsFinal: true };
+    expect(summary(declared, operations)).toBe(REPLACED);
+    expect(summary(declared, operations.with(0, { ...operations[0]!, hasRemoteClocks: true }))).toBe('unknown');
   });
 
   test('a duplicate or a retry may get a new timestamp', () => {

@@ -32,8 +32,9 @@ test.each<readonly [what: string, expected: unknown, reads: 'all' | 'final', lin
     [...add(2), ...read(0), ...add(1), ...read(3)],
   ],
   ['and when only the last ones do', 'holds', 'final', [...add(2), ...read(0), ...add(1), ...read(3)]],
-  ['one that stays behind', ['lost-addition'], 'final', [...add(2), ...read(0), ...add(1), ...read(2)]],
+  ['one that may yet catch up', 'unknown', 'final', [...add(2), ...read(0), ...add(1), ...read(2)]],
   ['a replica that catches up after the last addition', 'holds', 'final', [...add(2), ...read(0), ...read(2)]],
+  ['one that is ahead of every addition', ['excess'], 'final', [...add(2), ...read(4)]],
   ['no last read', 'vacuous', 'final', [...read(0), ...add(2)]],
 ])('%s: %j', (_, expected, reads, lines) => {
   expect(kindsOf(counterBounds({ eventual: reads === 'final' }).check(historyOf(...lines)))).toEqual(expected);

@@ -12,7 +12,9 @@ const CHARGES = {
 } satisfies ExactlyOnceOptions;
 
 function listing(recording: Recording, ...charges: readonly object[]): Verdict {
-  return exactlyOnce(CHARGES).check(recording.perform(9, 'listCharges', null, charges).history());
+  return exactlyOnce({ ...CHARGES, lastReadsFinal: true }).check(
+    recording.perform(9, 'listCharges', null, charges).history(),
+  );
 }
 
 describe('reads', () => {
@@ -37,8 +39,20 @@ describe('reads', () => {
     expect(messageOf(listing(retried(), charge('a', 7)))).toMatch(/lists item a with 7, but .* specified 100\.$/);
   });
 
+  test('a key that is never sent twice tests nothing, unless no repeat is required', () => {
+    const once = new Recording()
+      .perform(1, 'charge', charge('a'))
+      .perform(9, 'listCharges', null, [charge('a')])
+      .history();
+    expect(exactlyOnce(CHARGES).check(once)).toHaveProperty(
+      'reason',
+      expect.stringContaining('no request was repeated'),
+    );
+    expect(exactlyOnce({ ...CHARGES, requireRepeat: false }).check(once).verdict).toBe('holds');
+  });
+
   test('a charge of unknown outcome may be absent, but not disappear', () => {
-    const paid = (): Recording => timedOut().perform(1, 'charge', charge('b'));
+    const paid = (): Recording => timedOut().perform(1, 'charge', charge('b')).perform(1, 'charge', charge('b'));
     expect(summaryOf(listing(paid(), charge('b')))).toBe('holds');
     const listed = paid().perform(2, 'listCharges', null, [charge('a'), charge('b')]);
     expect(messageOf(listing(listed, charge('b')))).toMatch(

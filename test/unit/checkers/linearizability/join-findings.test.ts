@@ -26,7 +26,7 @@ const findings = (changed: Partial<LinearizabilityResult>): LinearizabilityResul
   violations: [],
   hints: [],
   undecided: [],
-  fallbacks: new Map(),
+  fallbacks: new Set([]),
   ...changed,
 });
 
@@ -39,7 +39,7 @@ test('counts are summed, reasons and orders follow one another, and a hint is gi
         orders: [{ key: 'x', operations: [0] }],
         hints: ['look here'],
         undecided: ['x is hard'],
-        fallbacks: new Map([['repeated', 1]]),
+        fallbacks: new Set(['repeated']),
       }),
       findings({
         hasEffect: true,
@@ -49,10 +49,7 @@ test('counts are summed, reasons and orders follow one another, and a hint is gi
         orders: [{ key: 'y', operations: [4] }],
         hints: ['look here', 'and there'],
         undecided: ['y is hard'],
-        fallbacks: new Map([
-          ['repeated', 2],
-          ['crashed', 1],
-        ]),
+        fallbacks: new Set(['repeated', 'crashed']),
       }),
     ],
   );
@@ -72,10 +69,7 @@ test('counts are summed, reasons and orders follow one another, and a hint is gi
     violations: [],
     hints: ['look here', 'and there'],
     undecided: ['x is hard', 'y is hard'],
-    fallbacks: new Map([
-      ['repeated', 3],
-      ['crashed', 1],
-    ]),
+    fallbacks: new Set(['repeated', 'crashed']),
   });
   expect(verdictOn(joined, { spec: 'register' })).toMatchObject({
     verdict: 'unknown',

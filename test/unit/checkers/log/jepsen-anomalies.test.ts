@@ -51,6 +51,7 @@ const ROWS: readonly Row[] = [
     has: () => poll(three(), 1, [[2, 2]]),
     // The only unpolled record comes after all polled ones, so it may just be slow.
     nearly: () => poll(poll(three(), 1, [[0, 1]]), 2, [[2, 2]]),
+    ifNearly: 'vacuous',
   },
   {
     name: 'unseen',
@@ -173,13 +174,13 @@ const ROWS: readonly Row[] = [
   },
 ];
 
-describe.each(ROWS)('$name', ({ name, check, has, nearly }) => {
+describe.each(ROWS)('$name', ({ name, check, has, nearly, ifNearly = 'holds' }) => {
   test('is found', () => {
     expect(summaryOf(check(has().history()))).toBe(`violated ${name}`);
   });
 
   test('is not reported if one detail differs', () => {
-    expect(summaryOf(check(nearly().history()))).toBe('holds');
+    expect(summaryOf(check(nearly().history()))).toBe(ifNearly);
   });
 });
 

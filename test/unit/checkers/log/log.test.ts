@@ -40,7 +40,7 @@ describe('no-lost-record', () => {
 
   test('a record after the last polled one is not required until the final phase', () => {
     const recording = poll(send(new Recording(), 0, [[0, 7]]), 1, [[0, 7]]);
-    expect(summaryOf(checkNoLostRecord(send(recording, 0, [[1, 8]]).history()))).toBe('holds');
+    expect(summaryOf(checkNoLostRecord(send(recording, 0, [[1, 8]]).history()))).toBe('vacuous');
     expect(summaryOf(checkNoLostRecord(poll(recording.final(), 1, []).history()))).toBe('violated unseen');
   });
 

@@ -8,10 +8,10 @@ const poll = (records: string): string => `1 poll [['poll']] [['poll',${records}
 const FIRST = `${SENT}; ${poll("{'p':[[0,7]]}")}`;
 
 test.each([
-  ['an unmarked poll may lag', `${FIRST}; ${poll('{}')}`, 'holds'],
+  ['an unmarked poll may lag', `${FIRST}; ${poll('{}')}`, 'vacuous'],
   ['a marked poll may not', `${FIRST}; ${poll('{}')} final`, 'unseen'],
   ['it covers the assigned partitions', `1 assign ['p']; ${FIRST}; ${poll('{}')} final`, 'unseen'],
-  ['and no others', `${FIRST}; 1 assign ['q']; ${poll('{}')} final`, 'holds'],
+  ['and no others', `${FIRST}; 1 assign ['q']; ${poll('{}')} final`, 'vacuous'],
   ['marked polls may share the backlog', `${FIRST} final; ${poll("{'p':[[1,8]]}")} final`, 'holds'],
 ])('%s', (_, text, expected) => {
   expect(summaryOf(verdictsOn(kafka(), text))).toBe(expected);

@@ -89,11 +89,11 @@ describe('acknowledged records after the last polled offset', () => {
   const readFirst = (recording: Recording): Verdict =>
     check('no-lost-record', poll(poll(recording, 1, [[0, 1]]), 1, []));
 
-  test('are listed if no consumer tried to read them', () => {
+  test('are unconfirmed if no consumer tried to read them', () => {
     expect(readFirst(three())).toMatchObject({
-      verdict: 'holds',
+      verdict: 'vacuous',
       exercised: { checked: 1, neverPolled: 2 },
-      assumed: [{ kind: 'declared', text: 'no loss among 2 acknowledged records that no consumer ever polled' }],
+      assumed: [{ kind: 'unconfirmed', text: 'no consumer ever polled 2 acknowledged records' }],
     });
   });
 

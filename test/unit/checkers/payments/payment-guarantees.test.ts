@@ -30,7 +30,9 @@ type Case = readonly [name: string, operations: readonly string[], expected: str
 
 function testVerdicts(topic: string, cases: readonly Case[], options?: PaymentsOptions): void {
   test.each(cases)(`${topic}: %s`, (_, operations, expected) => {
-    expect(summaryOf(verdictsOn(payments(options), [RETRIED, ...operations].join('; ')))).toBe(expected);
+    expect(
+      summaryOf(verdictsOn(payments({ lastReadsFinal: true, ...options }), [RETRIED, ...operations].join('; '))),
+    ).toBe(expected);
   });
 }
 

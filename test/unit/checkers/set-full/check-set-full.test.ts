@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Verdict } from '../../../../src/checkers/core/verdict.ts';
-import { SET_FULL } from '../../../../src/checkers/set-full/check-set-full.ts';
+import { setFull } from '../../../../src/checkers/set-full/check-set-full.ts';
 import { historyOf } from '../../../helpers/linearizability/history-of.ts';
 
 const add = (item: number, outcome = 'ok'): string[] => [
@@ -31,7 +31,11 @@ test.each<readonly [what: string, expected: unknown, lines: readonly string[]]>(
     ['lost'],
     [...add(1), ...read(8, '[1]'), ...read(8, '[]'), ...add(2)],
   ],
-  ['an addition after the last read is not due', 'holds', [...add(1), ...read(9, '[]'), ...read(8, '[1]'), ...add(2)]],
+  [
+    'an addition after the last read is unconfirmed',
+    'vacuous',
+    [...add(1), ...read(9, '[]'), ...read(8, '[1]'), ...add(2)],
+  ],
   [
     'a retry of unknown outcome does not undo an acknowledgement',
     ['lost'],
@@ -39,5 +43,5 @@ test.each<readonly [what: string, expected: unknown, lines: readonly string[]]>(
   ],
   ['nothing is added', 'vacuous', read(8, '[]')],
 ])('%s: %j', (_, expected, lines) => {
-  expect(kindsOf(SET_FULL.check(historyOf(...lines)))).toEqual(expected);
+  expect(kindsOf(setFull({ lastReadsFinal: true }).check(historyOf(...lines)))).toEqual(expected);
 });

@@ -1,5 +1,4 @@
 import { expect, test } from 'vitest';
-import { HINT_ON_FINAL } from '../../../../src/checkers/core/operations/final-reads.ts';
 import { stream } from '../../../../src/workloads/catalogue/messaging.ts';
 import { summaryOf, verdictsOn } from '../../../helpers/messaging/script.ts';
 
@@ -30,8 +29,8 @@ test.each([
   ['a silent subscription', "1 fetch {'from':'end'} []; 0 publish 1; 1 fetch null [] final", 'lost', 'lost'],
   ['no fetch', IN_ORDER, 'vacuous', 'vacuous'],
 ])('%s', (_, text, exactlyOnce, atLeastOnce) => {
-  expect(summaryOf(verdictsOn(stream(), text))).toBe(exactlyOnce);
-  expect(summaryOf(verdictsOn(stream({ atLeastOnce: true }), text))).toBe(atLeastOnce);
+  expect(summaryOf(verdictsOn(stream({ allowUnreadWrites: true }), text))).toBe(exactlyOnce);
+  expect(summaryOf(verdictsOn(stream({ atLeastOnce: true, allowUnreadWrites: true }), text))).toBe(atLeastOnce);
 });
 
 test('a consumer that goes back is not said to have skipped its position', () => {
@@ -47,10 +46,10 @@ test('every lost item is counted', () => {
   expect(verdictsOn(stream(), text)[0]).toHaveProperty('anomalies.0.count', 4);
 });
 
-test('the hint on marks is given only if an unmarked fetch counted as final', () => {
-  expect(verdictsOn(stream(), '0 publish 1; 1 fetch null []')[0]).toHaveProperty('hints', [HINT_ON_FINAL]);
-  for (const text of ['0 publish 1; 1 fetch null [] final', `${IN_ORDER}; 1 fetch null [2]`])
-    expect(verdictsOn(stream(), text)[0]).not.toHaveProperty('hints');
+test('an unmarked empty fetch may lag, unless it is declared final', () => {
+  const text = '0 publish 1; 1 fetch null []';
+  expect(summaryOf(verdictsOn(stream(), text))).toBe('unknown');
+  expect(summaryOf(verdictsOn(stream({ lastReadsFinal: true }), text))).toBe('lost');
 });
 
 test.each([

@@ -9,7 +9,7 @@ describe('batches and marks', () => {
   // prettier-ignore
   test.each([
     ['a batch', `${TWO}; 1 dequeue null [1,2]; 1 dequeue null []`, 'holds'],
-    ['an empty batch ends the queue', `${TWO}; 1 dequeue null [1]; 1 dequeue null []`, 'lost'],
+    ['an empty batch ends the queue', `${TWO}; 1 dequeue null [1]; 1 dequeue null [] final`, 'lost'],
     ['a repetition within a batch', `${TWO}; 1 dequeue null [1,2,2]`, 'duplicated'],
     ['a batch of unknown outcome may take any number', `${TWO}; 0 enqueue 3; 1 dequeue null [1]; 1 dequeue null info; 2 drain null []`, 'holds'],
     ['items that are lists', '0 enqueue [1,2]; 0 enqueue [3]; 1 dequeue null [3]; 1 dequeue null [1,2]', 'holds'],

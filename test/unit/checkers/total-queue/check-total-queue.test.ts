@@ -48,7 +48,7 @@ test.each<readonly [what: string, expected: unknown, lines: readonly string[]]>(
   ['but not two', ['lost', 'lost'], [...enqueue(1), ...enqueue(2), ...TIMEOUT, ...drain('[]')]],
   ['nothing was put in', 'vacuous', drain('[]')],
 ])('%s: %j', (_, expected, lines) => {
-  expect(kindsOf(totalQueue().check(historyOf(...lines)))).toEqual(expected);
+  expect(kindsOf(totalQueue({ lastReadsFinal: true }).check(historyOf(...lines)))).toEqual(expected);
 });
 
 test('at least once allows a redelivery, and requires one after a dequeue of unknown outcome', () => {

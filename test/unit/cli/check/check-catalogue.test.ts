@@ -26,7 +26,7 @@ test.each<readonly [what: string, flags: string, history: string, kind: string |
   ['a resumption', '--workload stream', whole + fetch(2, [2, 3], { after: 1 }), undefined],
   ['a resumption skips an item', '--workload stream', whole + fetch(2, [3], { after: 1 }), 'gap'],
   ['a resumption repeats an item', '--workload stream', whole + fetch(2, [1, 2], { after: 1 }), 'duplicate'],
-  ['a resumption stalls', '--workload stream', whole + fetch(2, [], { after: 1 }), 'stalled'],
+  ['a resumption stalls', '--workload stream --last-reads-final', whole + fetch(2, [], { after: 1 }), 'stalled'],
   ['consumers disagree', '--workload stream', whole + fetch(2, [1, 3, 2]), 'divergent-order'],
   ['every consumer misses an item', '--workload stream', published + fetch(1, [1, 3]) + fetch(2, [1, 3]), 'lost'],
   ['a resumption goes back', '--workload stream', published + fetch(2, [1], { after: 2 }), 'reordered'],

@@ -31,7 +31,7 @@ describe('a write that returns the previous value', () => {
 
   test('may have timed out', async () => {
     const lines = ['write 1 → null', '1: write 2 times out', 'write 3 → 2'];
-    expect(await check('--spec register', ...lines, 'read → 3')).toEqual(result(0, 'return the previous value'));
+    expect(await check('--spec register', ...lines, 'read → 3')).toEqual(result(0));
     expect(await check('--spec register', ...lines, 'read → 2')).toEqual(result(1));
   });
 

@@ -62,7 +62,7 @@ test.each<readonly [flags: string, operations: readonly string[], first: string]
     'repeated-id: The id a was issued 2 times, to client 0 (operation 1) and client 1 (operation 3).',
   ],
   [
-    '--workload set-full',
+    '--workload set-full --last-reads-final',
     ['0 invoke add 1', '0 ok add 1', '1 invoke read', '1 ok read []'],
     "lost: client 1's read (operation 2) is a final read and is missing 1, although client 0's addition of 1 (operation 0) had been acknowledged (operation 1).",
   ],

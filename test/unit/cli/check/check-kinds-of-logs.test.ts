@@ -163,7 +163,7 @@ test('each key of a workload can be an independent object', async () => {
   const check = (content: string, ...flags: readonly string[]): ReturnType<typeof checkContent> =>
     checkContent('h.jsonl', content, '--workload', 'set-full', ...flags);
   expect(await check(read([2]), '--independent')).toMatchObject({ code: 0 });
-  const { code, out } = await check(read([]), '--independent');
+  const { code, out } = await check(read([]), '--independent', '--last-reads-final');
   expect(code).toBe(1);
   expect(out).toMatch(/lost: Key b: .* is missing 2,/);
   expect((await check(read([2]))).err).toContain('use --independent');

@@ -32,7 +32,7 @@ describe('convergence', () => {
       VIOLATED,
       'returned 2',
     ],
-    ['reads without marks', convergence, calls(...edits, 'read → 1', '1: read → 2'), VIOLATED, 'no read is marked'],
+    ['reads without marks', convergence, calls(...edits, 'read → 1', '1: read → 2'), UNKNOWN, '--last-reads-final'],
     ['reads after a time', `${convergence} --settle 2s --time-unit ns`, timed, HOLDS, '2 final reads'],
     [
       'sets in a document',
@@ -73,8 +73,8 @@ describe('convergence', () => {
       'a final read fails',
       convergence,
       calls(...edits, ...finals('1', '1'), "2: read final fails 'gone'"),
-      HOLDS,
-      '1 final read that did not succeed',
+      VACUOUS,
+      'no final read succeeded at 1 replica',
     ],
     ['one final read', convergence, calls(...edits, 'read final → 1'), VACUOUS, 'no key had two final reads'],
     [
@@ -111,7 +111,7 @@ describe('every final read counts', () => {
   testCases([
     [
       'one process reads three nodes',
-      convergence,
+      `${convergence} --last-reads-final`,
       [...writes, ...at('a', 'read → 1'), ...at('b', 'read → 2'), ...at('c', 'read → 1')],
       VIOLATED,
       'diverged-reads',
@@ -121,7 +121,7 @@ describe('every final read counts', () => {
       convergence,
       [...writes, ...at('a', 'read → 1'), ...at('b', 'read → 2'), ...at('a', 'read → 2')],
       HOLDS,
-      /2 final reads.*only the last read of each process/s,
+      '2 final reads',
     ],
     [
       'transactions differ',

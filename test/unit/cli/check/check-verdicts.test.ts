@@ -33,19 +33,19 @@ describe('verdicts', () => {
   test.each<readonly [name: string, flags: string, history: string, verdict: keyof typeof CODES]>([
     ['a final read between two possible sums', '--workload pn-counter', '0 add 10; 1 add 5 info; 0 read null 12 final', 'violated'],
     ['a final read with some unknown additions', '--workload pn-counter', '0 add 10; 1 add 5 info; 2 add -7 info; 3 add 100 info; 0 read null 8 final', 'holds'],
-    ['a lagging read of a key without a final read', '--workload g-counter --independent', "0 add ['a',1]; 0 add ['b',2]; 1 read ['b',null] ['b',0]; 1 read ['a',null] ['a',1] final", 'holds'],
+    ['a lagging read of a key without a final read', '--workload g-counter --independent', "0 add ['a',1]; 0 add ['b',2]; 1 read ['b',null] ['b',0]; 1 read ['a',null] ['a',1] final", 'vacuous'],
     ['a lagging read before a last read that timed out', '--workload g-counter', '0 add 1; 1 read null 0; 1 read null info; 2 read null 1', 'holds'],
     ['an element that a later read returns', '--workload set-full', '0 add 1; 1 read null []; 2 read null [1]', 'holds'],
     ['an element that a marked read lacks', '--workload set-full', '0 add 1; 1 read null [] final; 2 read null [1] final', 'violated'],
     ['an element before its addition', '--workload set-full', '1 read null [5]; 0 add 5; 1 read null [5]', 'violated'],
-    ['a queue that reports itself empty by failing', '--workload queue', '0 enqueue 1; 0 enqueue 2; 1 dequeue null 1; 1 dequeue null fail empty', 'violated'],
+    ['a queue that reports itself empty by failing', '--workload queue --last-reads-final', '0 enqueue 1; 0 enqueue 2; 1 dequeue null 1; 1 dequeue null fail empty', 'violated'],
     ['a dequeue that fails for another reason', '--workload queue', '0 enqueue 1; 0 enqueue 2; 1 dequeue null 1; 1 dequeue null fail refused', 'vacuous'],
     ['the items of an interrupted drain', '--workload queue --at-least-once', '0 enqueue 1; 0 enqueue 2; 1 drain null info [1]; 2 drain null [2]', 'holds'],
     ['a gap after resuming', '--workload stream', `${PUBLISHED}; 1 fetch null [1]; 1 fetch {'after':1} [3]`, 'violated'],
     ['a gap after subscribing at the end', '--workload stream', `1 fetch {'from':'end'} []; ${PUBLISHED}; 1 fetch null [2,3]`, 'violated'],
     ['a missing tail after resuming', '--workload stream', `${PUBLISHED}; 1 fetch {'after':1} [2]; 1 fetch null [] final`, 'violated'],
     ['a gap after a publish of unknown outcome', '--workload stream', `4 publish 0 info; ${PUBLISHED}; 1 fetch null [2,3]`, 'violated'],
-    ['a consumer that continues as a new process', '--workload stream', `${PUBLISHED}; 1 fetch null [1]; 1 fetch null info; 2 fetch null [3]`, 'holds'],
+    ['a consumer that continues as a new process', '--workload stream --allow-unread-writes', `${PUBLISHED}; 1 fetch null [1]; 1 fetch null info; 2 fetch null [3]`, 'holds'],
     ['transactions of which no write succeeded', '--isolation serializable', "0 txn [['w','x',1]] info; 1 txn [['r','x',null]]", 'vacuous'],
     ['appends of which none succeeded', '--isolation serializable', "0 txn [['append','x',1]] fail; 1 txn [['r','x',null]] [['r','x',[]]]", 'vacuous'],
     ['a counter to which nothing was added', '--workload counter', '0 add 1 info; 1 read null 0', 'vacuous'],
@@ -150,7 +150,6 @@ describe('hints', () => {
     ['--spec register --independent', "0 read ['a',null] ['a',1]; 0 read ['b',null] ['b',2]", undefined],
     ['--spec cas-register', "0 write 1; 0 cas [1,2]; 0 read null '2'", '2 was written and "2" was read'],
     ['--spec set', "0 add 5; 0 read null ['5']", '5 was written and "5" was read'],
-    ['--workload g-counter', '0 add 1; 1 read null 0', 'no read is marked `final?`'],
   ])('%s: %s', async (flags, history, hint) => {
     const { code, out } = await check(flags, history);
     expect(code).toBe(1);

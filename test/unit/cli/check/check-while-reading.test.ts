@@ -33,7 +33,7 @@ const RETRY = [
 test.each([
   { workload: 'payments', records: RETRY, text: 'differing-replies', loads: 0 },
   { workload: 'set', records: ABORTED, text: '"count": 300', loads: 0 },
-  { workload: 'set', records: LOSS, text: 'is missing 1', loads: 0 },
+  { workload: 'set', records: LOSS, text: 'returned 3', loads: 0 },
   {
     workload: 'unique-ids',
     records: [...call('generate', null, 1), ...call('generate', null, 1)],
@@ -44,7 +44,7 @@ test.each([
     workload: 'set',
     records: LOSS.filter(({ type }) => type === 'ok')
       .slice(0, 2)
-      .concat(call('read', null)[1]!),
+      .concat(call('read', null, [1, 2])[1]!),
     text: 'in file order',
     loads: 1,
   },

@@ -1,7 +1,7 @@
 // Histories whose verdict depends on a field or an element that a check could overlook.
 import { describe } from 'vitest';
 import { calls, concurrently } from '../../../helpers/calls.ts';
-import { HOLDS, REFUSED, testCases, VIOLATED } from '../../../helpers/check-cases.ts';
+import { HOLDS, REFUSED, testCases, VACUOUS, VIOLATED } from '../../../helpers/check-cases.ts';
 
 describe('keys', () => {
   const sets = ['add @a 1', 'add @b 2', '1: read final @a → [1]'];
@@ -16,8 +16,8 @@ describe('keys', () => {
       'a set without a final read is named',
       '--workload set',
       calls(...sets),
-      HOLDS,
-      'key b: not checked because no final read',
+      VACUOUS,
+      'key b: no final read followed 1 acknowledged element',
     ],
     [
       'two correct counters',
@@ -147,7 +147,7 @@ describe('values that a check would not read', () => {
     [
       'an excluded operation',
       '--workload set --only add --only read',
-      calls('add 1', 'remove 1', 'read → []'),
+      calls('add 1', 'remove 1', 'read final → []'),
       VIOLATED,
       'the excluded operation remove changed nothing',
     ],

@@ -27,7 +27,7 @@ const SPLIT = ':nemesis|start-partition|nil|[:isolated {"n1" #{"n2" "n3"}, "n2" 
 test.each<readonly [what: string, flags: string, calls: string, words: RegExp]>([
   [
     'two elements are no key and value',
-    '--workload g-set',
+    '--workload g-set --last-reads-final',
     '0|add|1; 0|add|2; 0|add|3; 1|read|nil|#{1 2}',
     /addition of 3.*read returned 1 and 2/,
   ],

@@ -81,7 +81,7 @@ describe('a key with string values', () => {
     ['the initial value is not a string', ['put "a"'], []],
   ])('is searched, with the reason: %s', (reason, calls, initial) => {
     const { fallbacks } = checkColumns(columnsOf(historyOf(...inTurn(...calls))), { spec: 'key-value', initial });
-    expect([...fallbacks]).toEqual([[reason, 1]]);
+    expect([...fallbacks]).toEqual([reason]);
   });
 });
 

@@ -13,12 +13,12 @@ function check(spec: SpecName, calls: readonly string[]): Verdict {
   return checkLinearizability(historyOf(...linesOf(...calls)), { spec });
 }
 
-/** The reasons why the polynomial checkers could not decide, each with its number of objects. */
+/** The reasons why the polynomial checkers could not decide. */
 function fallbacksOf(spec: SpecName, calls: readonly string[], initial?: unknown): unknown {
   const columns = columnsOf(historyOf(...linesOf(...calls)));
   const { fallbacks, violations } = checkColumns(columns, { spec, ...(initial === undefined ? {} : { initial }) });
   expect(violations).toEqual([]);
-  return Object.fromEntries(fallbacks);
+  return [...fallbacks];
 }
 
 describe('what a polynomial checker leaves to the search, and why', () => {
@@ -65,7 +65,7 @@ describe('what a polynomial checker leaves to the search, and why', () => {
     ['set', '1 is added twice, and add does not report whether it changed the set', ['add 1 → true', 'add 1 → "done"']],
     ['append-only-log', 'an entry is appended twice', ['append 1 → 1', 'append 1 → 1']],
   ])('%s: %s', (spec, reason, calls) => {
-    expect(fallbacksOf(spec, calls)).toEqual({ [reason]: 1 });
+    expect(fallbacksOf(spec, calls)).toEqual([reason]);
   });
 
   test.each<readonly [spec: SpecName, reason: string, calls: readonly string[], initial: unknown]>([
@@ -74,7 +74,7 @@ describe('what a polynomial checker leaves to the search, and why', () => {
     ['owner-mutex', 'the lock is initially held', ['release "a" → "a"'], 'a'],
     ['append-only-log', 'the log is not initially empty', ['append 1 → 1'], [0]],
   ])('%s: %s', (spec, reason, calls, initial) => {
-    expect(fallbacksOf(spec, calls, initial)).toEqual({ [reason]: 1 });
+    expect(fallbacksOf(spec, calls, initial)).toEqual([reason]);
   });
 });
 
