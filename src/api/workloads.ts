@@ -12,4 +12,5 @@ export { counter, echo, lock, set, uniqueIds } from '../workloads/catalogue/obje
 export { payments } from '../workloads/catalogue/payments.ts';
 export { casRegister, register, sessions, staleness } from '../workloads/catalogue/registers.ts';
 export { semaphore } from '../workloads/catalogue/semaphore.ts';
+export { sequential } from '../workloads/catalogue/sequential.ts';
 export { keyValue, listAppend, rwRegister } from '../workloads/catalogue/transactions.ts';

@@ -1,14 +1,16 @@
+import { assume } from '../../history/assumption.ts';
 import { classOf, declarationsOf, requiresQuorum } from '../../history/declarations.ts';
 import { hasEffect } from '../../history/fault-effects.ts';
 import type { History, Invocation } from '../../history/history.ts';
 import { type Sentence, sentence } from '../../history/text/sentence.ts';
 import { checkOptions, is } from '../../support/options.ts';
+import { withAssumptions } from '../core/assumptions.ts';
 import { Cluster } from '../core/cluster/cluster.ts';
 import { disruptionsDuring, faultsWith } from '../core/cluster/fault-spans.ts';
 import { demandOf } from '../core/cluster/quorums.ts';
 import type { Guarantee } from '../core/guarantee.ts';
 import { fieldsOf } from '../core/operations/values.ts';
-import { type Verdict, verdictOf } from '../core/verdict.ts';
+import { type Verdict, verdictOf, withHints } from '../core/verdict.ts';
 import { longestLeaseMicros } from '../leases/lease-disjointness.ts';
 import { hasOnlyReads, isServedWell, requestsOf, suggestAllServers } from './answers.ts';
 import { whyNoFailover } from './contacts.ts';
@@ -19,9 +21,15 @@ export interface MinorityRefusesOptions {
    * after a partition begins. It must exceed 1 if clocks drift. Default: 0, no leases.
    */
   readonly leaseMargin?: number;
-  /** Like `leaseMargin`, for leases that are not observed: their maximum length, in microseconds. Default: 0. */
+  /**
+   * Like `leaseMargin`, for leases that are not observed: their maximum length, in microseconds. Without
+   * either option, reads that a lease could explain are `unknown`.
+   */
   readonly leaseMicros?: number;
 }
+
+const ADVICE_ON_LEASES = 'State how long a lease lasts, or 0, with minorityRefuses({ leaseMicros })';
+const HINT_ON_LEASES = 'if these reads are served under a longer lease, state it with minorityRefuses({ leaseMicros })';
 
 /**
  * The CP side of the CAP theorem: an operation that requires a quorum must not get a full answer if its client's side of a
@@ -33,7 +41,15 @@ export interface MinorityRefusesOptions {
 export function minorityRefuses(options: MinorityRefusesOptions = {}): Guarantee {
   checkOptions('minorityRefuses()', options, { leaseMargin: is.nonNegative, leaseMicros: is.nonNegative });
   const { leaseMargin = 0, leaseMicros = 0 } = options;
-  const readVerdict = (history: History): Verdict => check(history, leaseMargin, leaseMicros);
+  const isStated = (options.leaseMargin ?? options.leaseMicros) !== undefined;
+  const readVerdict = (history: History): Verdict => {
+    const verdict = check(history, leaseMargin, leaseMicros);
+    if (verdict.verdict !== 'violated' || check(history, 0, Infinity).verdict === 'violated') return verdict;
+    if (isStated) return withHints(verdict, [HINT_ON_LEASES]);
+    return withAssumptions(verdict, [
+      assume.guessed('no lease lets a server answer reads alone', ADVICE_ON_LEASES, 'holds'),
+    ]);
+  };
   return {
     name: 'minority-refuses',
     promise: 'The minority side of a partition refuses requests that require a quorum.',

@@ -9,14 +9,19 @@ import { MICROS_PER_MILLI } from '../../support/units.ts';
 import { withAssumptions } from '../core/assumptions.ts';
 import type { Guarantee } from '../core/guarantee.ts';
 import { acknowledgedAt, mayPrecede } from '../core/operations/precedence.ts';
-import { type Anomaly, type Unknown, type Verdict, verdictOf, withHints } from '../core/verdict.ts';
+import { resultOf } from '../core/operations/values.ts';
+import { type Anomaly, type Assumption, type Unknown, type Verdict, verdictOf, withHints } from '../core/verdict.ts';
 import type { BudgetOptions } from '../linearizability/budgets.ts';
 import { checkLinearizability } from '../linearizability/check-linearizability.ts';
 import { requireRealTime } from '../linearizability/linearizable.ts';
 import { type LeaseRequest, readLeaseRequests } from './lease-requests.ts';
 import { type Lease, type LeaseRules, leaseSpec } from './lease-spec.ts';
 
-type Options = LeaseRules & BudgetOptions;
+type Options = LeaseRules &
+  BudgetOptions & {
+    /** Tightens the rules: a release of unknown outcome can't end a lease that its owner asked for later. */
+    readonly endsOwnLeaseOnly?: boolean;
+  };
 
 /**
  * Checks that a leased lock is linearizable: a new owner gets the lock only after a release or an expiry, and fencing
@@ -59,7 +64,34 @@ function checkLeases(history: History, options: Options): Verdict {
     search(requests.filter(isCertainOrRelease), { ...options, reentry: 'keep' }) === undefined;
   const hint =
     'no leases overlap if an acquire by the holder changes nothing. If your lock works that way, use --reentry keep';
-  return withHints(withAssumptions(verdict, assumed.map(assume.declared)), dependsOnReentry ? [hint] : []);
+  const guesses = verdict.verdict === 'holds' ? doubtLateReleases(requests, options) : [];
+  return withHints(
+    withAssumptions(verdict, [...assumed.map(assume.declared), ...guesses]),
+    dependsOnReentry ? [hint] : [],
+  );
+}
+
+/** A release that timed out can excuse any later double grant, as long as its owner keeps its name. */
+function doubtLateReleases(requests: readonly LeaseRequest[], options: Options): readonly Assumption[] {
+  const nextAcquireOf = nextAcquires(requests);
+  const isLate = (request: LeaseRequest): boolean =>
+    request.call.invoke.f === 'release' && request.call.outcome === 'info' && nextAcquireOf(request) < Infinity;
+  const found = requests.some(isLate) ? decide(requests, { ...options, endsOwnLeaseOnly: true }) : undefined;
+  if (found === undefined) return [];
+  const text = 'a release that timed out ended a later lease of the same owner';
+  const advice = 'Use a new owner name after each release, so that a late one can end no other lease';
+  return [assume.guessed(text, advice, 'reason' in found ? 'unknown' : 'violated')];
+}
+
+/** Returns a function that gives the index at which a release's owner next asks for the lock with success. */
+function nextAcquires(requests: readonly LeaseRequest[]): (release: LeaseRequest) => number {
+  const granted = requests.filter(({ call }) => call.invoke.f === 'acquire' && call.outcome === 'ok');
+  const byOwner = Map.groupBy(granted, ({ owner }) => owner);
+  return ({ call, owner }) => {
+    const own = byOwner.get(owner) ?? [];
+    const next = own[partitionPoint(0, own.length, (i) => own[i]!.call.invoke.index < resultOf(call).index)];
+    return next?.call.invoke.index ?? Infinity;
+  };
 }
 
 function whyVacuous(history: History, grants: readonly LeaseRequest[], hasDuration: boolean): string | undefined {
@@ -104,8 +136,8 @@ function search(requests: readonly LeaseRequest[], options: Options): Anomaly | 
     const known = obstacles.get(request);
     if (known === undefined || isCloser(obstacle, known)) obstacles.set(request, obstacle);
   });
-  const { ttlMillis: _, reentry: __, mayRenewFreeLock: ___, ...budgets } = options;
-  const verdict = checkLinearizability(callsOf(requests), {
+  const { ttlMillis: _, reentry: __, mayRenewFreeLock: ___, endsOwnLeaseOnly = false, ...budgets } = options;
+  const verdict = checkLinearizability(callsOf(requests, endsOwnLeaseOnly), {
     ...budgets,
     spec,
     trustHints: true,
@@ -141,9 +173,10 @@ function releaseLimits(requests: readonly LeaseRequest[]): (release: LeaseReques
 }
 
 /** The history for {@link leaseSpec}, with one process for each request. */
-function callsOf(requests: readonly LeaseRequest[]): History {
+function callsOf(requests: readonly LeaseRequest[], endsOwnLeaseOnly: boolean): History {
   const firstAlike = new Map<string, number>();
-  const limitOf = releaseLimits(requests);
+  const limits = [releaseLimits(requests), ...(endsOwnLeaseOnly ? [nextAcquires(requests)] : [])];
+  const limitOf = (release: LeaseRequest): number => Math.min(...limits.map((limit) => limit(release)));
   const entries = requests.flatMap(
     ({ call: { invoke, completion, outcome }, owner, ttlMillis }, number): Operation[] => {
       const entry = {

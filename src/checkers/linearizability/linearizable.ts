@@ -19,7 +19,14 @@ import { specOf } from './specs/catalog.ts';
 import { withExtraOperations } from './specs/extra-operations.ts';
 
 /** The options of {@link linearizable} that workloads pass on. */
-export const LINEARIZABLE_OPTIONS = ['initial', 'rejections', 'fs', 'stepBudget', 'memoryBytes'] as const;
+export const LINEARIZABLE_OPTIONS = [
+  'initial',
+  'rejections',
+  'ignoreResults',
+  'fs',
+  'stepBudget',
+  'memoryBytes',
+] as const;
 export type LinearizableOptions = Pick<LinearizabilityOptions, (typeof LINEARIZABLE_OPTIONS)[number]>;
 
 const ANOMALIES: Guarantee['anomalies'] = {

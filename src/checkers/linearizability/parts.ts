@@ -110,6 +110,7 @@ export function joinFindings(
     ),
     hints: [...new Set(found.flatMap(({ hints }) => hints))],
     warning: found.find(({ warning }) => warning !== undefined)?.warning,
+    doubt: found.find(({ doubt }) => doubt !== undefined)?.doubt,
     undecided: found.flatMap(({ undecided }) => undecided),
   };
 }

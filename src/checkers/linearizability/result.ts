@@ -1,5 +1,5 @@
 import type { KindsByOutcome } from '../core/operations/outcomes-by-kind.ts';
-import type { Exercised } from '../core/verdict.ts';
+import type { Assumption, Exercised } from '../core/verdict.ts';
 import type { ObjectOrder } from './certificate.ts';
 import type { FoundViolation } from './explain/counterexample.ts';
 
@@ -30,6 +30,8 @@ export interface LinearizabilityResult extends Evidence {
   readonly hints: readonly string[];
   /** Set if the spec's hints had to be ignored. */
   readonly warning?: string | undefined;
+  /** A guess about the history, under whose other reading it does not hold. */
+  readonly doubt?: Assumption | undefined;
   /** The reason for each undecided object. */
   readonly undecided: readonly string[];
   /** Reasons why the polynomial checker couldn't be used. */

@@ -80,7 +80,7 @@ export function checkWithPorcupine(history: History, options: PorcupineOptions):
   checkOptions('checkWithPorcupine()', options, LINEARIZABILITY_OPTIONS);
   const named = typeof options.spec === 'string' ? specOf(options.spec) : options.spec;
   const all = columnsOf(history, { independent: options.independent ?? false });
-  const { columns: recorded, spec, fs } = extendFor(all, named, options.fs);
+  const { columns: recorded, spec, fs } = extendFor(all, named, options);
   const columns = withDefaults(withoutDrains(recorded, spec)?.columns ?? recorded, spec);
   const initial = initialOf(spec, options.initial);
   const { partitions, ok, fail, info } = partitionCalls(columns, spec, fs);

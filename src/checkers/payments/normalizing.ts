@@ -9,6 +9,7 @@ import { UsageError } from '../../support/errors.ts';
 import { type IncrementalCheck, type OpenCall, overriding } from '../core/online/incremental-check.ts';
 import { endOf, startOf } from '../core/operations/precedence.ts';
 import { REPEATED_REQUEST } from '../exactly-once/repeats.ts';
+import { KEYED_BY_ORDER } from './order-keys.ts';
 import { DECLINED, hasField, ORDER_FIELDS, outcomeOfReply, paymentsIn, paymentStatus } from './payment-values.ts';
 
 /** A copy of a call for an inner check, which is filled in when the call completes. */
@@ -50,6 +51,13 @@ export function normalizing(
           if (shown.outcome === 'fail' && outcome === 'ok')
             shown.completion = { ...shown.completion!, error: DECLINED };
           pending.add(shown, reply);
+          // A decline is final for its key. An order may still be paid with another card.
+          if (
+            shown.outcome === 'fail' &&
+            call.invoke[KEYED_BY_ORDER] === true &&
+            isErrorAmong(shown.completion!.error, [DECLINED])
+          )
+            shown.completion = { ...shown.completion!, error: 'declined' };
           if (completion.f === 'charge' && reply['replayed'] === true)
             check.observe?.({ ...completion, process: 'service', f: REPEATED_REQUEST, value: shown.invoke.value });
         }

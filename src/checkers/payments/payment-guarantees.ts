@@ -16,13 +16,14 @@ import { checkedOnline, ifViolated, type IncrementalCheck, overriding } from '..
 import { type FinalReadOptions, startsFinalPhase } from '../core/operations/final-reads.ts';
 import { type CallRules, validated } from '../core/operations/validated.ts';
 import { valueError } from '../core/operations/values.ts';
-import { type Verdict, verdictOf, type Violated, withHints } from '../core/verdict.ts';
+import { type Exercised, type Verdict, verdictOf, type Violated, withHints } from '../core/verdict.ts';
 import { exactlyOnce } from '../exactly-once/exactly-once.ts';
 import { type ExactlyOnceCheck, NEWS_PER_COMPARISON } from '../exactly-once/exactly-once-check.ts';
 import { idempotentReplies } from '../exactly-once/idempotent-replies.ts';
 import { namingChargesByKey } from './charge-names.ts';
 import { askedIn, type FindFinalList, type IdOf, Ledger } from './ledger.ts';
 import { type MutableCall, normalizing, requiringFields } from './normalizing.ts';
+import { keyingByOrder } from './order-keys.ts';
 import {
   ADVICE_ON_NAMES,
   isAsAsked,
@@ -40,6 +41,8 @@ import { checkRefundsAndOrders } from './refunds-and-orders.ts';
 export interface PaymentDesign extends FinalReadOptions {
   /** Set this if one idempotency key may name a different payment in each account. Default: false. */
   readonly keysPerAccount?: boolean;
+  /** Declares that no order is paid in equal instalments, so that a second charge is a duplicate. Default: false. */
+  readonly oneChargePerOrder?: boolean;
   /**
    * Fields of requests, replies and listed payments that may rightly differ, such as a trace id. A dot selects a
    * nested field. Default: none.
@@ -62,6 +65,12 @@ const ANOMALIES = {
 
 const HINT_ON_KEYS =
   'a key was used in several accounts. If that is allowed, use --keys-per-account (`keysPerAccount`)';
+
+const NO_INSTALMENTS = assume.guessed(
+  'orders are not paid in equal instalments',
+  'If they are not, add --one-charge-per-order (`oneChargePerOrder`). If they are, add --ignore-field order',
+  'holds',
+);
 
 /**
  * The guarantees of the `payments` workload. See docs/reference/exactly-once.md.
@@ -109,7 +118,7 @@ export function paymentGuarantees(design: PaymentDesign, hasProvider: boolean): 
       return guarantee === replies ? asSettled(normalized, entry, ignoreFields.includes('status')) : normalized;
     };
     const checked = checkedOnline(keeps, () =>
-      requiringFields(namingChargesByKey(normalizing(start(), normalize)), ignoreFields),
+      requiringFields(keyingByOrder(namingChargesByKey(normalizing(start(), normalize))), ignoreFields),
     );
     const shapes = { ...REQUEST_SHAPES, ...(guarantee === listed && LIST_SHAPES) };
     return validated({ ...guarantee, ...checked, mentions: [] }, { ...REQUEST_RULES, shapes });
@@ -193,6 +202,7 @@ class PaymentCheck implements IncrementalCheck {
   readonly #chargesOnce: IncrementalCheck;
   readonly #refundsOnce: IncrementalCheck;
   readonly #ignored: readonly string[];
+  readonly #oneChargePerOrder: boolean;
   /** The number of completions since the ledgers were last checked. */
   #news = 0;
 
@@ -202,6 +212,7 @@ class PaymentCheck implements IncrementalCheck {
     this.#chargesOnce = checkingLedger('charge', idOf, design, this.#charges);
     this.#refundsOnce = checkingLedger('refund', idOf, design, this.#refunds);
     this.#ignored = design.ignoreFields ?? [];
+    this.#oneChargePerOrder = design.oneChargePerOrder ?? false;
   }
 
   invoke(call: Invocation): () => void {
@@ -238,7 +249,7 @@ class PaymentCheck implements IncrementalCheck {
     const related = this.#charges.finals.decide((unmarked) =>
       this.#checkLedgers(this.#charges.finalListsWith(unmarked)).verdict(exercised),
     );
-    const parts = [charges, refunds, related];
+    const parts = [charges, refunds, related, this.#doubtInstalments(exercised)];
     const violations = parts.flatMap((verdict) => ifViolated(verdict) ?? []);
     const undecided = parts.find((verdict) => verdict.verdict === 'unknown');
     if (undecided !== undefined && violations.length === 0) return { ...undecided, exercised };
@@ -261,11 +272,26 @@ class PaymentCheck implements IncrementalCheck {
     return withAssumptions(withHints(found, [...hints]), [...new Set(unchecked)].map(assume.declared));
   }
 
+  /** An order that is charged again after its client knew of the first charge may be paid in instalments. */
+  #doubtInstalments(exercised: Exercised): Verdict {
+    const instalments = new Findings();
+    if (!this.#oneChargePerOrder && this.#charges.hasOrders)
+      checkRefundsAndOrders(this.#charges, this.#refunds, () => undefined, new Findings(), instalments);
+    const verdict = instalments.verdict(exercised);
+    return verdict.verdict === 'holds' ? verdict : withAssumptions(verdict, [NO_INSTALMENTS]);
+  }
+
   #checkLedgers(findFinalList: FindFinalList | undefined): Findings {
     const findings = new Findings();
     this.#charges.findAnomalies(findings);
     this.#refunds.findAnomalies(findings);
-    checkRefundsAndOrders(this.#charges, this.#refunds, findFinalList, findings);
+    checkRefundsAndOrders(
+      this.#charges,
+      this.#refunds,
+      findFinalList,
+      findings,
+      this.#oneChargePerOrder ? findings : new Findings(),
+    );
     return findings;
   }
 

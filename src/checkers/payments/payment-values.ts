@@ -16,7 +16,11 @@ export const ORDER_FIELDS: readonly string[] = ['order', 'orderId', 'order_id'];
 export const isName = (value: unknown): boolean =>
   typeof value === 'string' || typeof value === 'number' || typeof value === 'bigint';
 const isPayment = (value: unknown): value is Fields =>
-  isFields(value) && isName(value['idempotencyKey']) && isName(value['account']) && isAmount(value['amount']);
+  isFields(value) && isName(value['account']) && isAmount(value['amount']);
+
+export function orderIn(payment: Fields): unknown {
+  return ORDER_FIELDS.map((name) => payment[name]).find((order) => isName(order) && order !== '');
+}
 
 const NAMES = '"idempotencyKey": string or number, "account": string or number';
 export const ADVICE_ON_NAMES = 'Translate other field names with --map (`names`)';
@@ -24,14 +28,18 @@ export const ADVICE_ON_NAMES = 'Translate other field names with --map (`names`)
 export const REQUEST_SHAPES: Readonly<Record<string, CallShape>> = {
   charge: {
     argument: {
-      expected: `{${NAMES}, "amount": number or decimal string, without a currency sign}. ${ADVICE_ON_NAMES}`,
-      fits: isPayment,
+      expected: `{${NAMES}, "amount": number or decimal string, without a currency sign}, or "order" in place of the key. ${ADVICE_ON_NAMES}`,
+      fits: (value) => isPayment(value) && isName(value['idempotencyKey'] ?? orderIn(value)),
     },
   },
   refund: {
     argument: {
       expected: `{${NAMES}, "amount": positive number or decimal string, "charge": the key or id of a charge}. ${ADVICE_ON_NAMES}`,
-      fits: (value) => isPayment(value) && isName(value['charge']) && (unitsOf(value['amount']) ?? 0n) > 0n,
+      fits: (value) =>
+        isPayment(value) &&
+        isName(value['idempotencyKey']) &&
+        isName(value['charge']) &&
+        (unitsOf(value['amount']) ?? 0n) > 0n,
     },
   },
 };
@@ -48,7 +56,10 @@ export const LIST_SHAPES: Readonly<Record<string, CallShape>> = Object.fromEntri
         expected: `a list of ${f}s, each with "idempotencyKey" and "amount"`,
         fits: (value) =>
           value === null ||
-          (Array.isArray(value) && value.every((row) => isFields(row) && 'idempotencyKey' in row && 'amount' in row)),
+          (Array.isArray(value) &&
+            value.every(
+              (row) => isFields(row) && ('idempotencyKey' in row || orderIn(row) !== undefined) && 'amount' in row,
+            )),
       },
     },
   ]),

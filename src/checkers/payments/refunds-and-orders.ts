@@ -26,12 +26,14 @@ type RefundsOf = ReadonlyMap<Payment | undefined, readonly (readonly Invocation[
  * Reports refunds that no charge covers, and orders that were charged twice.
  *
  * @param findFinalList undefined while the history is being recorded, so that a charge may yet get an id or be listed
+ * @param instalments receives the second charges that were no retries, since the first had been acknowledged
  */
 export function checkRefundsAndOrders(
   charges: Ledger,
   refunds: Ledger,
   findFinalList: FindFinalList | undefined,
   findings: Findings,
+  instalments: Findings,
 ): void {
   const isPrefix = findFinalList === undefined;
   const chargeOf = (refund: Invocation): Payment | undefined =>
@@ -63,7 +65,7 @@ export function checkRefundsAndOrders(
   // An order may be paid again once its charge is refunded in full.
   const mayPrecede = ({ payment, attempt }: Proven, { at }: Proven): boolean =>
     startOf(attempt) < at && mayAddUpTo(amountOf(attempt), proven.get(payment) ?? [], refundsOf.get(payment) ?? [], at);
-  checkOrders(provenIn(sharingOrders(charges.payments), purchaseOf, proven), mayPrecede, findings);
+  checkOrders(provenIn(sharingOrders(charges.payments), purchaseOf, proven), mayPrecede, findings, instalments);
 }
 
 /**
@@ -182,18 +184,25 @@ function purchaseOf(attempt: Invocation, payment: Payment): Fields {
   return { order, account: field('account'), amount: field('amount'), currency: field('currency') };
 }
 
+function isAnsweredBefore({ payment }: Proven, { attempt }: Proven): boolean {
+  return payment.attempts.some((one) => one.outcome === 'ok' && endOf(one) < startOf(attempt));
+}
+
 function checkOrders(
   charges: readonly Proven[],
   mayPrecede: (first: Proven, second: Proven) => boolean,
   findings: Findings,
+  instalments: Findings,
 ): void {
   const purchase = ({ attempt, payment }: Proven): Fields => purchaseOf(attempt, payment);
   const ordered = charges.filter((charge) => (purchase(charge)['order'] ?? '') !== '');
   for (const alike of Map.groupBy(ordered, (charge) => canonicalText(purchase(charge))).values())
     alike.forEach((charge, i) => {
-      const other = alike.find((one, j) => j < i && !mayPrecede(one, charge) && !mayPrecede(charge, one));
+      const others = alike.filter((one, j) => j < i && !mayPrecede(one, charge) && !mayPrecede(charge, one));
+      const retried = others.find((one) => !isAnsweredBefore(one, charge) && !isAnsweredBefore(charge, one));
+      const other = retried ?? others[0];
       if (other === undefined) return;
-      findings.add('duplicate', () => {
+      (retried === undefined ? instalments : findings).add('duplicate', () => {
         const both = [other, charge].map((one) => sentence`by ${one.attempt}`);
         return sentence`Order ${cite.value(purchase(charge)['order'])} was charged twice under different keys: ${cite.list(both)}.`;
       });

@@ -57,8 +57,8 @@ export function boundedStaleness(
  * most the given number of writes.
  *
  * Unless values are versions, a write has taken effect once it is acknowledged or read, and a value that was never
- * written counts as the initial one. Either of two concurrent writes may win, but once both are older than the bound,
- * reads must agree on the winner. Sound but incomplete. Vacuous if no read began late enough after a write to exceed the
+ * written counts as the initial one. Either of two concurrent writes may win, but once one is older than the bound, a
+ * read of the other decides the winner. Complete for a bound in time, if nothing is deleted. Vacuous if no read began late enough after a write to exceed the
  * bound.
  *
  * @throws HistoryError for an unknown operation, a repeated value, or a time bound on a history without times
@@ -86,7 +86,7 @@ export function checkStaleness(history: History, options: StalenessOptions): Ver
   for (const { read, source, earlier } of unsettled)
     findings.add(typeof kind === 'string' ? kind : KIND, () =>
       withEvidence(
-        sentence`${read.operation} returned ${cite.value(read.value)}, although ${earlier.operation} had returned ${cite.value(earlier.value)} when both writes were already older than the bound.`,
+        sentence`${read.operation} returned ${cite.value(read.value)}, although ${earlier.operation} had returned ${cite.value(earlier.value)} when that write was already older than the bound.`,
         source,
       ),
     );

@@ -9,6 +9,7 @@ import {
   readAccesses,
   REGISTER_OPERATIONS,
 } from '../core/operations/accesses.ts';
+import { startOf } from '../core/operations/precedence.ts';
 import { traceAccesses } from '../core/operations/reads-from.ts';
 import { invalidValue, resultOf } from '../core/operations/values.ts';
 
@@ -62,7 +63,7 @@ export interface StaleRead {
   readonly effect: Operation;
 }
 
-/** Two reads that disagree on which of two concurrent writes won, although both writes were older than the bound. */
+/** Two reads that disagree on which of two concurrent writes won. For each, the other write was older than the bound. */
 export interface UnsettledRead {
   readonly read: Access;
   readonly source: Invocation;
@@ -93,6 +94,13 @@ interface RankedRead {
   readonly source: Invocation | undefined;
 }
 
+/** A read of a write that took effect, with the time before which other writes are older than the bound. */
+interface DatedRead extends Pick<RankedRead, 'key' | 'read'> {
+  readonly source: Invocation;
+  readonly effect: Operation;
+  readonly deadline: number;
+}
+
 interface Ranked {
   readonly writes: readonly RankedWrite[];
   readonly reads: readonly RankedRead[];
@@ -118,15 +126,14 @@ export function findStaleReads(
   const [versions, micros] = 'versions' in bound ? [bound.versions, -Infinity] : [0, bound.micros];
   const byKey = Map.groupBy(writes, ({ key }) => key);
   const floors = new Map([...byKey].map(([key, all]) => [key, floorsOf(all, versions)]));
-  /** For each key, the last read that was within the bound and returned a write older than the bound. */
-  const settled = new Map<unknown, RankedRead>();
-  const found = { reads: 0, checked: 0, stale: [] as StaleRead[], unsettled: [] as UnsettledRead[] };
+  /** The reads of written values that are within the bound by themselves. */
+  const current: DatedRead[] = [];
+  const found = { reads: 0, checked: 0, stale: [] as StaleRead[] };
   const deadlineOf = ({ operation }: Access): number =>
     operation.invoke.time - 1000 * (typeof micros === 'number' ? micros : micros(operation));
   let [last, lastChecked]: (Invocation | undefined)[] = [];
   let deadline = 0;
-  for (const current of reads) {
-    const { key, rank, read, source } = current;
+  for (const { key, rank, read, source } of reads) {
     if (read.operation !== last) [last, deadline, found.reads] = [read.operation, deadlineOf(read), found.reads + 1];
     const steps = floors.get(key);
     if (steps === undefined || !isDue(steps[0]?.effect, read, deadline)) continue;
@@ -134,15 +141,38 @@ export function findStaleReads(
     const step = steps[partitionPoint(0, steps.length, (i) => steps[i]!.rank <= rank)];
     if (step !== undefined && isDue(step.effect, read, deadline))
       found.stale.push({ read, source, missed: step.write, effect: step.effect });
-    else if (source !== undefined && versions === 0) {
-      const earlier = settled.get(key);
-      const effect = effects.get(source);
-      if (earlier !== undefined && earlier.source !== source && isDue(effect, earlier.read, deadlineOf(earlier.read)))
-        found.unsettled.push({ read, source, earlier: earlier.read });
-      else if (isDue(effect, read, deadline)) settled.set(key, current);
-    }
+    else if (source !== undefined && versions === 0 && effects.has(source))
+      current.push({ key, read, source, effect: effects.get(source)!, deadline });
   }
-  return found;
+  const unsettled = [...Map.groupBy(current, ({ key }) => key).values()].flatMap(findUnsettled);
+  return { ...found, unsettled };
+}
+
+/**
+ * A read shows that its write follows every other one that is older than the bound. Finds the pairs of reads that show
+ * this of each other's writes: the test of Gibbons and Korach (1997), after moving each read back by the bound.
+ */
+function findUnsettled(reads: readonly DatedRead[]): readonly UnsettledRead[] {
+  const isLater = (a: DatedRead, b: DatedRead | undefined): boolean =>
+    b === undefined ||
+    (a.deadline === b.deadline ? startOf(a.read.operation) > startOf(b.read.operation) : a.deadline > b.deadline);
+  const byEffect = reads.toSorted((a, b) => a.effect.index - b.effect.index);
+  // Among the reads of the writes up to each one: the latest, and the latest of any other write.
+  const latest: (readonly DatedRead[])[] = [];
+  for (const one of byEffect) {
+    const [first, second] = latest.at(-1) ?? [];
+    if (isLater(one, first))
+      latest.push([one, first?.source === one.source ? second : first].filter((read) => read !== undefined));
+    else latest.push(one.source !== first!.source && isLater(one, second) ? [first!, one] : latest.at(-1)!);
+  }
+  const reported = new Set<Invocation>();
+  return reads.toReversed().flatMap(({ read, source, effect, deadline }) => {
+    const due = partitionPoint(0, byEffect.length, (i) => isDue(byEffect[i]!.effect, read, deadline));
+    const other = latest[due - 1]?.find((one) => one.source !== source);
+    if (other === undefined || !isDue(effect, other.read, other.deadline) || reported.has(source)) return [];
+    reported.add(source).add(other.source);
+    return [{ read, source, earlier: other.read }];
+  });
 }
 
 function isDue(effect: Operation | undefined, { operation }: Access, deadline: number): boolean {

@@ -35,6 +35,7 @@ export const CHECK_OPTIONS = {
     '--ignore-errors',
     'with --spec: never treat errors as observations, not even the standard errors',
   ),
+  ignoreResults: toggle('--ignore-results', 'with --spec: the results of writes are not previous values'),
   only: repeated(text('--only <f>', 'with --spec or --workload: check only operations with this name (repeatable)')),
   memory: value(
     '--memory <mib>',
@@ -77,7 +78,7 @@ export const CHECK_OPTIONS = {
     text(
       '--assume <what>',
       "with --isolation: comma-separated sources of version order: timestamps (the store's, for both workloads); " +
-        'for rw-register also initial-state, writes-follow-reads (wfr), sequential-keys, linearizable-keys',
+        'for rw-register also initial-state, writes-follow-reads (wfr), sequential-keys, linearizable-keys; with --workload monotonic: timestamps',
     ),
   ),
   maxStaleness: value(
@@ -105,6 +106,10 @@ export const CHECK_OPTIONS = {
     '--keys-per-account',
     'with --workload payments: an idempotency key is unique only within its account',
   ),
+  oneChargePerOrder: toggle(
+    '--one-charge-per-order',
+    'with --workload payments: no order is paid in equal instalments',
+  ),
   ignoreField: repeated(
     text(
       '--ignore-field <name>',
@@ -124,8 +129,8 @@ export const CHECK_OPTIONS = {
   ),
   tolerance: value(
     '--tolerance <time>',
-    'with --workload semaphore: how long a holder may keep running after it loses its permit (default: 300ms)',
-    parseDuration,
+    'with --workload semaphore: how long a holder may keep running after it loses its permit (default: 300ms after a fault; before one, any overlap is unknown)',
+    (flag, given) => (given === '0' ? 0 : parseDuration(flag, given)),
   ),
   ttl: value(
     '--ttl <time>',

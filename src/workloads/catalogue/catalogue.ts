@@ -14,7 +14,7 @@ import { healthCheck } from './health-check.ts';
 import { LEASED_LOCK_OPTIONS, leasedLock, type LeasedLockOptions } from './leased-lock.ts';
 import { limit, type LimitOptions } from './limit.ts';
 import { kafka, KAFKA_OPTIONS, type KafkaOptions, queue, type QueueOptions, stream } from './messaging.ts';
-import { monotonic } from './monotonic.ts';
+import { monotonic, type MonotonicOptions } from './monotonic.ts';
 import { counter, echo, lock, set, type SetOptions, uniqueIds } from './objects.ts';
 import { payments, type PaymentsOptions } from './payments.ts';
 import {
@@ -29,6 +29,7 @@ import {
   type StalenessWorkloadOptions,
 } from './registers.ts';
 import { semaphore, type SemaphoreOptions } from './semaphore.ts';
+import { sequential } from './sequential.ts';
 import { keyValue, listAppend, rwRegister, TRANSACTION_OPTIONS, type TransactionOptions } from './transactions.ts';
 
 /** The options of all workloads in the catalogue. Each workload reads some of them. */
@@ -116,7 +117,12 @@ export const CATALOGUE: readonly CatalogueEntry[] = [
   },
   { name: 'echo', options: ['fs'], create: () => echo() },
   { name: 'unique-ids', ...KEYED, create: () => uniqueIds() },
-  { name: 'monotonic', ...KEYED, create: () => monotonic() },
+  {
+    name: 'monotonic',
+    options: ['fs', 'assume'],
+    hasKeys: true,
+    create: (options) => monotonic(options as MonotonicOptions),
+  },
   { name: 'queue', aliases: ['total-queue'], ...DELIVERY, create: queue },
   { name: 'stream', aliases: ['watch'], ...DELIVERY, create: stream },
   { name: 'kafka', options: ['fs', ...KAFKA_OPTIONS], create: kafka },
@@ -129,6 +135,7 @@ export const CATALOGUE: readonly CatalogueEntry[] = [
       'conflictPercent',
       'provider',
       'keysPerAccount',
+      'oneChargePerOrder',
       'ignoreFields',
       ...FINAL_READ_OPTIONS,
     ],
@@ -165,6 +172,7 @@ export const CATALOGUE: readonly CatalogueEntry[] = [
   },
   { name: 'long-fork', options: ['fs', 'isolation'], create: longFork },
   { name: 'causal-reverse', options: ['fs', 'isolation'], create: causalReverse, hasKeys: true },
+  { name: 'sequential', options: ['fs'], create: () => sequential() },
   { name: 'g2', options: ['fs', 'isolation'], create: g2, hasKeys: true },
   {
     name: 'bounded-staleness',

@@ -1,12 +1,12 @@
 import { forEachKey } from '../../checkers/core/each-key.ts';
 import type { CallShape } from '../../checkers/core/operations/signatures.ts';
 import { validated } from '../../checkers/core/operations/validated.ts';
+import { MONOTONIC_BY_TIMESTAMPS } from '../../checkers/monotonic/by-timestamps.ts';
 import { MONOTONIC } from '../../checkers/monotonic/check-monotonic.ts';
 import { isOrdered, valuesIn } from '../../checkers/monotonic/observations.ts';
 import { isPlainObject } from '../../history/canonical.ts';
-import type { NoOptions } from '../../support/options.ts';
+import { checkOptions, is } from '../../support/options.ts';
 import type { Workload } from '../workload.ts';
-import { checkWorkloadOptions } from './options.ts';
 
 const VALUE = 'a number, a string, or a tuple such as [term, index]';
 const everyValue = (result: unknown, fits: (value: unknown) => boolean): boolean =>
@@ -29,6 +29,11 @@ const SHAPES: Readonly<Record<string, CallShape>> = {
   },
 };
 
+export interface MonotonicOptions {
+  /** With `timestamps`, values must increase with the store's timestamps, instead of in real time. */
+  readonly assume?: readonly 'timestamps'[];
+}
+
 /**
  * A source of increasing values, such as timestamps or sequence numbers: `generate` returns a value that is greater than
  * every value returned before it began. A recorded history may also have `read` and `inc`; see docs/reference/workloads.md.
@@ -45,9 +50,10 @@ const SHAPES: Readonly<Record<string, CallShape>> = {
  * ```
  */
 export function monotonic(
-  options: NoOptions = {},
+  options: MonotonicOptions = {},
 ): Workload<{ generate(): number | string | readonly (number | string)[] }> {
-  checkWorkloadOptions('monotonic()', options, []);
+  checkOptions('monotonic()', options, { assume: is.listOf(is.oneOf(['timestamps'])) });
+  const guarantee = options.assume?.includes('timestamps') === true ? MONOTONIC_BY_TIMESTAMPS : MONOTONIC;
   return {
     name: 'monotonic',
     operations: {
@@ -56,7 +62,7 @@ export function monotonic(
       read: { access: 'read' },
     },
     guarantees: [
-      validated(forEachKey({ ...MONOTONIC, property: { name: 'consistency', of: 'the values' } }), {
+      validated(forEachKey({ ...guarantee, property: { name: 'consistency', of: 'the values' } }), {
         shapes: SHAPES,
         takesNothing: ['generate', 'read'],
       }),

@@ -31,6 +31,7 @@ const RULES: Readonly<Record<string, OptionRule>> = {
   maxWritesPerKey: is.nonNegative,
   negativeBalances: is.boolean,
   onDecided: is.function,
+  oneChargePerOrder: is.boolean,
   onlyFinalReads: is.boolean,
   padding: is.anything,
   partitions: is.positiveInteger,
@@ -41,7 +42,7 @@ const RULES: Readonly<Record<string, OptionRule>> = {
   reentry: is.oneOf(REENTRY_MODES),
   retryPercent: is.percent,
   skewPercent: is.percent,
-  toleranceMillis: is.positiveInteger,
+  toleranceMillis: is.wholeNumber,
   total: is.anything,
   ttlMillis: is.required(is.nonNegative),
 };

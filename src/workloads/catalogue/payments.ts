@@ -1,6 +1,6 @@
 import { FINAL_READ_OPTIONS } from '../../checkers/core/operations/final-reads.ts';
 import { type PaymentDesign, paymentGuarantees } from '../../checkers/payments/payment-guarantees.ts';
-import { DECLINED } from '../../checkers/payments/payment-values.ts';
+import { DECLINED, orderIn } from '../../checkers/payments/payment-values.ts';
 import { found, isFields, phrase, plainValue } from '../../history/text/values.ts';
 import { sorted } from '../copies.ts';
 import type { Workload } from '../workload.ts';
@@ -67,6 +67,7 @@ export function payments(options: PaymentsOptions = {}): Workload<PaymentCalls> 
     'conflictPercent',
     'provider',
     'keysPerAccount',
+    'oneChargePerOrder',
     'ignoreFields',
     ...FINAL_READ_OPTIONS,
   ]);
@@ -87,7 +88,7 @@ export function payments(options: PaymentsOptions = {}): Workload<PaymentCalls> 
         access: 'read',
         keyFields: ['account'],
         describe: ({ account }: Charge) => phrase`read of the charges to ${account}`,
-        describeResult: (charges: readonly Charge[]) => found(charges.map(({ idempotencyKey }) => idempotencyKey)),
+        describeResult: (charges: readonly Charge[]) => found(charges.map(nameOf)),
       },
     },
     guarantees: paymentGuarantees(options, provider),
@@ -123,17 +124,18 @@ export function payments(options: PaymentsOptions = {}): Workload<PaymentCalls> 
   };
 }
 
-function describeCharge({
-  idempotencyKey,
-  account,
-  amount,
-  currency,
-}: Charge & { readonly currency?: unknown }): string {
+/** A recorded charge may have only an order. */
+function nameOf(charge: Charge): unknown {
+  return charge.idempotencyKey ?? orderIn({ ...charge });
+}
+
+function describeCharge(charge: Charge & { readonly currency?: unknown }): string {
+  const { account, amount, currency } = charge;
   // The amounts of a recorded log need not be cents.
   const unit = currency ?? (amount === 1 ? 'cent' : Number.isInteger(amount) ? 'cents' : undefined);
   return unit === undefined
-    ? phrase`charge ${idempotencyKey} of ${amount} to ${account}`
-    : phrase`charge ${idempotencyKey} of ${amount} ${unit} to ${account}`;
+    ? phrase`charge ${nameOf(charge)} of ${amount} to ${account}`
+    : phrase`charge ${nameOf(charge)} of ${amount} ${unit} to ${account}`;
 }
 
 /** A reply without the fields that repeat the request. */

@@ -1,10 +1,13 @@
+import { withAssumptions } from '../../checkers/core/assumptions.ts';
+import { firstDisruption } from '../../checkers/core/cluster/phases.ts';
 import { Findings } from '../../checkers/core/findings.ts';
 import type { Guarantee } from '../../checkers/core/guarantee.ts';
 import { validated } from '../../checkers/core/operations/validated.ts';
+import { assume } from '../../history/assumption.ts';
 import { canonicalText } from '../../history/canonical.ts';
 import { effectF } from '../../history/effects.ts';
-import type { History } from '../../history/history.ts';
 import { show } from '../../history/history-error.ts';
+import { History } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.generated.ts';
 import { cite, sentence } from '../../history/text/sentence.ts';
 import { phrase } from '../../history/text/values.ts';
@@ -16,7 +19,10 @@ import { checkWorkloadOptions } from './options.ts';
 export interface SemaphoreOptions {
   /** The number of simultaneous holders. Default: 1, a lock or lease. */
   readonly permits?: number;
-  /** How long a holder may keep running after it loses its permit, not counting pauses. Default: 300. */
+  /**
+   * How long a holder may keep running after it loses its permit, not counting pauses. Default: 300, but a shorter
+   * overlap before the first fault is `unknown`.
+   */
   readonly toleranceMillis?: number;
 }
 
@@ -28,6 +34,7 @@ export interface Hold {
 }
 
 const STEP_MILLIS = 100;
+const DEFAULT_TOLERANCE_MILLIS = 300;
 /** The maximum number of steps that a holder takes beyond the tolerance. */
 const MAX_STEPS = 9;
 
@@ -36,7 +43,7 @@ const MAX_STEPS = 9;
  * `busy`. While it believes it holds the permit, it calls `recordEffect('held', holder)` and waits `stepMillis`, up to
  * `steps` times. It then releases the permit. See docs/reference/workloads.md.
  *
- * @throws RangeError if an option is not a positive integer
+ * @throws RangeError if `permits` is not a positive integer, or the tolerance is negative
  *
  * @example
  * ```ts
@@ -51,17 +58,18 @@ const MAX_STEPS = 9;
  */
 export function semaphore(options: SemaphoreOptions = {}): Workload<{ hold(request: Hold): unknown }> {
   checkWorkloadOptions('semaphore()', options, ['permits', 'toleranceMillis']);
-  const { permits = 1, toleranceMillis = 300 } = options;
+  const { permits = 1, toleranceMillis = DEFAULT_TOLERANCE_MILLIS } = options;
   const toleratedSteps = Math.ceil(toleranceMillis / STEP_MILLIS);
   const hold = (holder: string, steps: number) =>
     ['hold', { holder, steps: toleratedSteps + steps, stepMillis: STEP_MILLIS }] as const;
+  const bounded = boundedHolders(permits, toleranceMillis, toleratedSteps);
   return {
     name: 'semaphore',
     operations: {
       hold: { access: 'write', rejections: ['busy'], describe: ({ holder }: Hold) => phrase`hold by ${holder}` },
     },
     guarantees: [
-      validated(boundedHolders(permits, toleranceMillis, toleratedSteps), {
+      validated(options.toleranceMillis === undefined ? doubtingTolerance(bounded, permits) : bounded, {
         insteadOfKey: 'there is only one semaphore',
       }),
     ],
@@ -92,6 +100,27 @@ function readSteps(history: History): readonly Operation[] {
   );
 }
 
+/** A fault can take a permit from its holder. Without one, only the user knows whether a lease may run out. */
+function doubtingTolerance(guarantee: Guarantee, permits: number): Guarantee {
+  const strict = boundedHolders(permits, 0, 0);
+  return {
+    ...guarantee,
+    check(history) {
+      const verdict = guarantee.check(history);
+      if (verdict.verdict === 'violated') return verdict;
+      const firstFault = firstDisruption(history);
+      const undisturbed = history.operations.filter(({ index }) => index < firstFault);
+      if (strict.check(new History(undisturbed, { approximateTime: true })).verdict !== 'violated') return verdict;
+      const guess = assume.guessed(
+        `holders may overlap for ${DEFAULT_TOLERANCE_MILLIS} ms even without a fault`,
+        `To allow that, add --tolerance ${DEFAULT_TOLERANCE_MILLIS}ms (\`toleranceMillis\`). To see the overlap, add --tolerance 0`,
+        'violated',
+      );
+      return withAssumptions(verdict, [guess]);
+    },
+  };
+}
+
 function boundedHolders(permits: number, toleranceMillis: number, toleratedSteps: number): Guarantee {
   /**
    * A step is confirmed if the holder kept going for the whole tolerance. Counting steps excludes pauses. Elapsed time
@@ -100,7 +129,9 @@ function boundedHolders(permits: number, toleranceMillis: number, toleratedSteps
   const tenureOf = (steps: readonly Operation[]): readonly Tenure[] => {
     const last = steps.at(-1)!;
     const latest = last.time - toleranceMillis * MICROS_PER_MILLI * NANOS_PER_MICRO;
-    const confirmed = steps.slice(0, -toleratedSteps).findLast(({ time }) => time <= latest);
+    const confirmed = steps
+      .slice(0, steps.length - Math.min(toleratedSteps, steps.length))
+      .findLast(({ time }) => time <= latest);
     return confirmed === undefined ? [] : [{ first: steps[0]!, confirmed, last }];
   };
   const describe = ({ first, confirmed, last }: Tenure) =>

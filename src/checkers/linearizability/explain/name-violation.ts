@@ -63,16 +63,21 @@ export function nameViolation(
   const [seen] = about;
   // The initial value needs no write.
   let writer = model.step(model.initial, klass) === IMPOSSIBLE ? Infinity : -1;
+  const read = model.callOfClass(klass);
+  const writes = (update: Call): boolean => {
+    if (!values.of(update).some((value) => sameValue(value, seen))) return false;
+    // A `remove` names the value too, but leads to no state that has it. A `cas` may not apply to the initial state.
+    const states = spec.step(spec.initial, { ...update, result: undefined, known: false });
+    return states.length === 0 || states.some((state) => spec.step(state, read).length > 0);
+  };
   const readOnly = spec.operations.map((f) => spec.readOnly?.includes(f) === true);
   for (let other = 0; other < calls.length; other++) {
     if (readOnly[calls.operationOf(other)]) continue;
     const update = model.callAt(calls, other);
-    if (spec.changesNothing?.(update) !== true && values.of(update).some((value) => sameValue(value, seen)))
-      writer = Math.min(writer, calls.startOf(other));
+    if (spec.changesNothing?.(update) !== true && writes(update)) writer = Math.min(writer, calls.startOf(other));
   }
   if (writer < calls.startOf(row)) return { kind: suggested ?? 'stale-read', outside: [] };
   if (writer < ret) return { kind: suggested ?? 'non-linearizable', outside: [] };
-  const writes = (call: Call): boolean => values.of(call).some((value) => sameValue(value, seen));
   const aborted = failedWriters(columns, key, ret, model, writes);
   if (aborted.length > 0) return { kind: 'aborted-read', outside: aborted };
   if (writer === Infinity) return { kind: 'thin-air-read', outside: [] };

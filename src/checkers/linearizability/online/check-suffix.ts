@@ -30,7 +30,7 @@ export function checkSuffix(
     .filter(({ until }) => until > cut.index)
     .flatMap(({ invocation: { invoke, completion } }) => (completion === undefined ? [invoke] : [invoke, completion]))
     .sort((a, b) => a.index - b.index);
-  const options = { ...(cut.index < 0 ? rules.options : optionsFrom(cut, rules)), stepBudget };
+  const options = { ...(cut.index < 0 ? rules.options : optionsFrom(cut, rules)), stepBudget, ignoreResults: true };
   const verdict = checkEntries(entries, options);
   if (verdict.verdict !== 'violated') return verdict;
   const [core] = verdict.certificate?.cores ?? [];

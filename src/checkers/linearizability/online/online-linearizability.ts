@@ -3,13 +3,14 @@ import { errorLabels } from '../../../history/error-names.ts';
 import type { Invocation } from '../../../history/history.ts';
 import { splitPair } from '../../../history/operation.ts';
 import type { Operation } from '../../../history/operation.generated.ts';
-import type { IncrementalCheck, OnlineCheck } from '../../core/online/incremental-check.ts';
+import type { IncrementalCheck, OnlineCheck, OpenCall } from '../../core/online/incremental-check.ts';
 import { findInvalidValue, hasUncheckedResult, requireUniformKeys } from '../../core/operations/signatures.ts';
 import { noOutcomes } from '../../core/operations/outcomes-by-kind.ts';
 import type { Exercised, Verdict, Violated } from '../../core/verdict.ts';
 import { budgetsOf } from '../budgets.ts';
 import { showsEffect, verdictOn } from '../check-linearizability.ts';
 import { noteOtherError, rejectedName, rejectionFinder } from '../rejections.ts';
+import { isExtraOperation, swappingWrite } from '../specs/extra-operations.ts';
 import { isDefaultInitial } from '../states.ts';
 import { RecentCalls } from './call-window.ts';
 import { checkSuffix } from './check-suffix.ts';
@@ -53,6 +54,10 @@ class LinearizabilityCheck implements IncrementalCheck {
   readonly #rejected = new Map<string, number>();
   readonly #otherErrors = new Set<string>();
   readonly #uncheckedResults = new Set<string>();
+  /** What only the offline check can decide: sizes, swaps, and results that may be previous values. */
+  #unmonitored: string | undefined;
+  readonly #write: string | undefined;
+  #firstResult: { readonly value: unknown } | undefined;
   readonly #requireUniformKeys = requireUniformKeys();
   readonly #kinds = noOutcomes();
   #canBreak = false;
@@ -62,6 +67,7 @@ class LinearizabilityCheck implements IncrementalCheck {
 
   constructor(rules: ObjectRules) {
     this.#rules = rules;
+    this.#write = rules.options.ignoreResults === true ? undefined : swappingWrite(rules.spec);
     this.#start = { index: -1, state: rules.initial, unknownWrites: 0 };
     this.#findRejection = rejectionFinder(rules.spec, rules.rejections);
   }
@@ -71,6 +77,7 @@ class LinearizabilityCheck implements IncrementalCheck {
     const { spec, options, trustsHints } = this.#rules;
     const { f } = invoke;
     if (options.fs?.includes(spec.repeating?.[f] ?? f) === false) return void this.#leftOut.add(f);
+    if (isExtraOperation(spec, f)) return this.#invokeExtra(invocation);
     const pair = this.#pairOf(invoke);
     const value = pair === undefined ? invoke.value : pair[1];
     const id = this.#keys.idOf(pair === undefined ? invoke['key'] : pair[0]);
@@ -99,6 +106,21 @@ class LinearizabilityCheck implements IncrementalCheck {
     else this.#monitorOf(id).invoke(call);
     this.#counts.operations++;
     return () => this.#complete(call);
+  }
+
+  /** Leaves out a `size`, and checks a `swap` as a write, so that the other results are still monitored. */
+  #invokeExtra(invocation: Invocation): (() => void) | undefined {
+    const { invoke } = invocation;
+    this.#unmonitored ??= `the results of ${invoke.f} can't be checked online`;
+    const f = invoke.f === 'swap' ? swappingWrite(this.#rules.spec) : undefined;
+    if (f === undefined) return undefined;
+    const write: OpenCall['call'] = { invoke: { ...invoke, f }, completion: undefined, outcome: 'info' };
+    const complete = this.invoke(write);
+    return () => {
+      write.outcome = invocation.outcome;
+      write.completion = invocation.completion && { ...invocation.completion, f };
+      complete?.();
+    };
   }
 
   violation(isThorough: boolean): Violated | undefined {
@@ -130,6 +152,7 @@ class LinearizabilityCheck implements IncrementalCheck {
       if (verdict?.verdict === 'violated') this.#violation = verdict;
       else if (verdict?.verdict === 'unknown') undecided.push(`${verdict.reason}${HINT_ON_UNKNOWN}`);
     }
+    if (this.#unmonitored !== undefined) undecided.push(`${this.#unmonitored}${HINT_ON_UNKNOWN}`);
     return this.violation(false) ?? this.#verdictWithout(undecided);
   }
 
@@ -222,7 +245,16 @@ class LinearizabilityCheck implements IncrementalCheck {
     if (this.#rules.options.independent !== true) this.#requireUniformKeys(invoke['key'], invoke.index);
     if (findInvalidValue(spec, call.f, call.argument, call.result) !== undefined) this.#validate(call);
     if (hasUncheckedResult(spec, call.f, call.argument, call.result)) this.#uncheckedResults.add(call.f);
+    if (outcome === 'ok' && call.f === this.#write) this.#noteResult(call);
     if (outcome === 'ok' && !(this.#canBreak && this.#hasEffect)) this.#noteEvidence(call);
+  }
+
+  /** An acknowledgement repeats its argument, or is always the same. */
+  #noteResult({ f, argument, result }: TrackedCall): void {
+    if (sameValue(argument, result)) return;
+    this.#firstResult ??= { value: result };
+    if (!sameValue(this.#firstResult.value, result))
+      this.#unmonitored ??= `the results of ${f} may be previous values, which can't be checked online. If they are not, add --ignore-results (\`ignoreResults\`)`;
   }
 
   #succeed(call: TrackedCall): void {

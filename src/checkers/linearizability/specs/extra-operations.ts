@@ -1,9 +1,11 @@
 // Operations that a built-in spec has only if a history uses them, because they rule out its polynomial checker and its
 // minimisation by values: `swap`, a write that returns the previous value, and the `size` of a collection.
+import { assume } from '../../../history/assumption.ts';
 import { sameValue } from '../../../history/canonical.ts';
 import type { Columns } from '../../../history/columns.ts';
-import { OK } from '../../../history/operation.ts';
+import { INVOKE, OK } from '../../../history/operation.ts';
 import { isInteger } from '../../core/operations/integer.ts';
+import type { Assumption, VerdictKind } from '../../core/verdict.ts';
 import { counterpartOf, fIdAt, processAt, typeAt, valueIdAt } from '../events.ts';
 import { inapplicable } from '../fast/fast-checker.ts';
 import type { Call, Spec } from '../spec.ts';
@@ -39,6 +41,10 @@ export function withExtraOperations(spec: Spec, names: readonly string[]): Spec 
   };
 }
 
+export function isExtraOperation(spec: Spec, f: string): boolean {
+  return (f === 'swap' && WRITES.has(spec)) || (f === 'size' && COLLECTIONS.includes(spec));
+}
+
 function extended(spec: Spec, f: string, reason: string, step: Spec['step']): Spec {
   const { values: _values, valuesIn: _valuesIn, monotone: _monotone, fast, ...rest } = spec;
   return {
@@ -50,6 +56,12 @@ function extended(spec: Spec, f: string, reason: string, step: Spec['step']): Sp
   };
 }
 
+interface ReadingOptions {
+  readonly fs?: readonly string[] | undefined;
+  readonly initial?: unknown;
+  readonly ignoreResults?: boolean | undefined;
+}
+
 /** A history with the spec and the operations to check it with. */
 interface Extended {
   readonly columns: Columns;
@@ -57,14 +69,71 @@ interface Extended {
   readonly fs: readonly string[] | undefined;
 }
 
-/** Extends a spec for a history. Its writes become swaps if their results are previous values. */
-export function extendFor(columns: Columns, spec: Spec, fs: readonly string[] | undefined): Extended {
+/**
+ * Extends a spec for a history. Its writes become swaps if their results are previous values.
+ *
+ * @returns `asSwaps`, the other reading, if the results may just as well be versions or counts
+ */
+export function extendFor(
+  columns: Columns,
+  spec: Spec,
+  { fs, initial, ignoreResults = false }: ReadingOptions,
+): Extended & { readonly asSwaps?: Extended } {
+  const extend = (given: Columns, swapping?: string): Extended => {
+    const renamed = (f: string): string => (f === swapping ? 'swap' : f);
+    const fNames = given.fNames.map(renamed);
+    const only = fs?.map(renamed);
+    return { columns: { ...given, fNames }, spec: withExtraOperations(spec, only ?? fNames), fs: only };
+  };
   const write = WRITES.get(spec);
-  const isSwap = write !== undefined && !columns.fNames.includes('swap') && returnsPrevious(columns, write);
-  const renamed = (f: string): string => (isSwap && f === write ? 'swap' : f);
-  const fNames = columns.fNames.map(renamed);
-  const only = fs?.map(renamed);
-  return { columns: { ...columns, fNames }, spec: withExtraOperations(spec, only ?? fNames), fs: only };
+  if (write === undefined || ignoreResults || columns.fNames.includes('swap')) return extend(columns);
+  if (returnsPrevious(columns, write)) return extend(columns, write);
+  const unwritten = findUnwrittenResults(columns, write);
+  if (unwritten === undefined) return extend(columns);
+  // A store may start with a value, such as 0, that only its first swap shows.
+  const value = columns.value.slice();
+  if (initial === undefined) for (const position of unwritten) value[position] = NULL;
+  return { ...extend(columns), asSwaps: extend({ ...columns, value }, write) };
+}
+
+/** The guess that the results of a spec's writes mean nothing. */
+export function doubtOnResults(spec: Spec, otherwise: VerdictKind): Assumption {
+  const write = WRITES.get(spec)!;
+  return assume.guessed(
+    `the results of ${write} are versions or counts`,
+    `If they are previous values, add --rename ${write}=swap. If not, add --ignore-results (\`ignoreResults\`)`,
+    otherwise,
+  );
+}
+
+/** The operation that may return the previous value, if the spec has one. */
+export function swappingWrite(spec: Spec): string | undefined {
+  return WRITES.get(spec);
+}
+
+/**
+ * If the results of writes vary, and at least half of them are values that had been written by then, returns the
+ * positions of the other results.
+ */
+function findUnwrittenResults(columns: Columns, write: string): readonly number[] | undefined {
+  const f = columns.fNames.indexOf(write);
+  const writers = new Uint32Array(columns.values.length);
+  const unwritten: number[] = [];
+  let written = 0;
+  let first: number | undefined;
+  let isVarying = false;
+  for (let position = 0; position < columns.length; position++) {
+    if (processAt(columns, position) < 0 || fIdAt(columns, position) !== f) continue;
+    const value = valueIdAt(columns, position);
+    if (typeAt(columns, position) === INVOKE) writers[value]!++;
+    if (typeAt(columns, position) !== OK) continue;
+    isVarying ||= value !== (first ??= value);
+    const isEcho = value === valueIdAt(columns, counterpartOf(columns, position));
+    if (writers[value]! === 0) unwritten.push(position);
+    else if (!isEcho) written++;
+    else if (writers[value] === 1) unwritten.push(position);
+  }
+  return isVarying && written > 0 && written >= unwritten.length ? unwritten : undefined;
 }
 
 /**

@@ -261,7 +261,7 @@ test.each([
   ['a timeout is retried', [timedOut(), charge(), list({})], 'holds'],
   ['the repeat is refused', [charge(), charge({}, 'fail already charged'), list({})], 'holds'],
   ['the only reply is a replay', [charge({}, row({ replayed: true })), list({})], 'holds'],
-  ['a charge is lost without any repeat', [charge(), list()], 'violated'],
+  ['a charge is lost without any repeat', [charge(), `${list()} final`], 'violated'],
 ])('repeats: %s', (_, operations, expected) => {
   expect(searchOf(script(operations.join('; ')))).toBe(expected);
 });
