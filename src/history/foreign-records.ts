@@ -132,7 +132,7 @@ export class ForeignRecords {
     this.#hasOperations = true;
     this.unread.add(record);
     if (isCompleteCall(record)) this.#splitCall(record, line);
-    else if (this.#sorted) this.#events.push({ record, line, at: this.#times.parse(record['time'], 'time') });
+    else if (this.#sorted) this.#events.push({ record, line, at: this.#instantOf(record) });
     else this.#pass(this.#timed(record), line);
   }
 
@@ -245,6 +245,11 @@ export class ForeignRecords {
       { record: { ...rest, type: 'invoke', value }, line, at: from },
       { record: { ...rest, type: isOpen ? 'info' : outcome, value: returned }, line, at: to, mayBeWrapped: true },
     );
+  }
+
+  /** Unless sorting was asked for, a record without a time stays behind the previous one. */
+  #instantOf({ time }: Fields): Instant {
+    return isTime(time) || this.#options.sorted === true ? this.#times.parse(time, 'time') : this.#events.at(-1)!.at;
   }
 
   #timed(record: Fields): Fields {

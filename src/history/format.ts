@@ -85,7 +85,7 @@ const OTHER_EXPORTS: readonly (readonly [start: RegExp, problem: string])[] = [
     `is an aligned table, as the shells of databases print it. Export it with: psql --csv -c 'SELECT …', or mysql --batch -e 'SELECT …'`,
   ],
   [
-    /^(?:(?:--|\/\*|\\|SET |SELECT ).*\s+)*(?:(?:CREATE|DROP) (?:TABLE|DATABASE|SCHEMA)|INSERT INTO|COPY \S+ \(|PRAGMA |-- \w+ (?:database )?dump)/,
+    /^(?:(?:--|\/\*|\\|SET |SELECT ).*\r?\n\s*)*(?:(?:CREATE|DROP) (?:TABLE|DATABASE|SCHEMA)|INSERT INTO|COPY \S+ \(|PRAGMA |-- \w+ (?:database )?dump)/,
     `is an SQL dump. Export the table with: psql --csv -c 'TABLE name', mysql --batch -e 'SELECT * FROM name', or sqlite3 -csv -header FILE 'SELECT * FROM name'`,
   ],
 ];

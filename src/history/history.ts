@@ -17,7 +17,7 @@ export interface Invocation {
 }
 
 export const NO_REAL_TIME =
-  'the history has no invocations, so it has no real-time order. Choose an isolation level that does not depend on real time';
+  'the history has no invocations, so it has no real-time order. Record them, choose an isolation level that does not depend on real time, or add --file-order (`sorted: false`) if the operations ran one at a time';
 
 /**
  * A recorded history, the only input of checkers. Operations are in the order of recording. That order, not `time`,

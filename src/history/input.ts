@@ -166,7 +166,10 @@ export async function inputOf({ size, head, chunks, close }: OpenedSource, optio
     const sample = hasFreeUnit && intake.renumber ? await firstRecords(format, head, options) : [];
     const timeUnit = options.timeUnit ?? assumeTimeUnit(sample, options);
     const needsConversion =
-      (options.names ?? options.ignoreFields) !== undefined ||
+      options.names !== undefined ||
+      // The checks of payments look for ignored fields by themselves.
+      (options.ignoreFields !== undefined &&
+        !sample.some((record) => isPlainObject(record) && record['f'] === 'charge')) ||
       options.sorted === true ||
       timeUnit !== 'ns' ||
       (renumber && mayBeForeign(sample));

@@ -96,7 +96,8 @@ export async function* decodeText(chunks: AsyncIterable<Uint8Array>, line: () =>
     }
   };
   for await (const chunk of chunks) yield decode(chunk);
-  yield decode();
+  // Nothing is left, or else half a character. An empty text would mean a pause.
+  decode();
 }
 
 /** @param encoding an example; by default, that of spreadsheets on Windows in western countries */

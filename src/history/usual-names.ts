@@ -15,6 +15,8 @@ const USUAL_NAMES: readonly (readonly [field: string, pattern: string])[] = [
   ['process', '(?:client|worker|thread|session|proc|process|actor|conn|connection|vu|goroutine)(?:id|name)?|tid'],
   ['key', 'k|(?:key|object|register|entity|sku|path|resource|doc|document)(?:id|name)?'],
   ['error', '(?:err|errors?|exception)(?:no|code|msg|message|text|type)?|sqlstate'],
+  ['value.from', '(?:from|src|source)(?:account)?(?:id)?'],
+  ['value.to', '(?:to|dst|dest|destination|target)(?:account)?(?:id)?'],
   ['idempotencyKey', 'idem(?:potency)?key|ref|reference'],
   ['account', '(?:account|customer|payer|user)(?:id)?'],
   ['amount', '(?:amount|total|sum|price)(?:cents|minor)?'],

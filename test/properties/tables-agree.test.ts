@@ -109,7 +109,10 @@ const texts = {
   },
 };
 
-test.for([...subjects, texts])('$name', async ({ spec, subject }) => {
+/** A column of texts cannot have the number 7 beside the text "7". */
+const writable = subjects.filter(({ name }) => name !== 'key-value, confusable texts');
+
+test.for([...writable, texts])('$name', async ({ spec, subject }) => {
   const decided: boolean[] = [];
   for (const seed of seeds(scaled(subject === texts.subject ? 3000 : 150))) {
     const history = randomHistory(subject, SHAPE, seed);

@@ -60,7 +60,9 @@ export function suggestNames(records: readonly Fields[], given: ForeignNames, op
   if (times.length === 1 || nameOf('return') !== undefined) choose(times[0]!, (name) => usualField(name) === 'time');
   if (names.filter(isDate).length >= times.length) for (const field of times) choose(field, isDate);
 
-  const data = isPayments ? PAYMENT_FIELDS : ['key', 'value'];
+  const isBank = operations.includes('transfer');
+  if (isBank && names.includes('amount') && fieldOf('amount') === 'amount') map.set('amount', 'value.amount');
+  const data = isPayments ? PAYMENT_FIELDS : isBank ? ['value.from', 'value.to'] : ['key', 'value'];
   for (const field of ['process', 'error', ...data]) choose(field);
   if (isPayments) choose('idempotencyKey', (name) => usualField(name) === 'key');
   // With two rows for an operation, the completion's value is the result.

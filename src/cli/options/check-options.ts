@@ -35,6 +35,7 @@ export const CHECK_OPTIONS = {
     '--ignore-errors',
     'with --spec: never treat errors as observations, not even the standard errors',
   ),
+  ignoreResults: toggle('--ignore-results', 'with --spec: the results of writes are not previous values'),
   only: repeated(text('--only <f>', 'with --spec or --workload: check only operations with this name (repeatable)')),
   memory: value(
     '--memory <mib>',
@@ -65,11 +66,19 @@ export const CHECK_OPTIONS = {
     '--allow-stale-final-reads',
     'with --isolation: reads that are marked final? may be as stale as the level allows',
   ),
+  lastReadsFinal: toggle(
+    '--last-reads-final',
+    'with workloads whose reads may lag: no read is marked final?, but the store had caught up before the last read of each replica',
+  ),
+  allowUnreadWrites: toggle(
+    '--allow-unread-writes',
+    'with workloads that look for lost writes: pass although no read could have shown some acknowledged writes',
+  ),
   assume: repeated(
     text(
       '--assume <what>',
       "with --isolation: comma-separated sources of version order: timestamps (the store's, for both workloads); " +
-        'for rw-register also initial-state, writes-follow-reads (wfr), sequential-keys, linearizable-keys',
+        'for rw-register also initial-state, writes-follow-reads (wfr), sequential-keys, linearizable-keys; with --workload monotonic: timestamps',
     ),
   ),
   maxStaleness: value(
@@ -97,6 +106,10 @@ export const CHECK_OPTIONS = {
     '--keys-per-account',
     'with --workload payments: an idempotency key is unique only within its account',
   ),
+  oneChargePerOrder: toggle(
+    '--one-charge-per-order',
+    'with --workload payments: no order is paid in equal instalments',
+  ),
   ignoreField: repeated(
     text(
       '--ignore-field <name>',
@@ -116,8 +129,8 @@ export const CHECK_OPTIONS = {
   ),
   tolerance: value(
     '--tolerance <time>',
-    'with --workload semaphore: how long a holder may keep running after it loses its permit (default: 300ms)',
-    parseDuration,
+    'with --workload semaphore: how long a holder may keep running after it loses its permit (default: 300ms after a fault; before one, any overlap is unknown)',
+    (flag, given) => (given === '0' ? 0 : parseDuration(flag, given)),
   ),
   ttl: value(
     '--ttl <time>',

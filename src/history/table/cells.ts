@@ -32,7 +32,7 @@ export const PRICE: RegExp = /^-?(\p{Sc})\s?-?\d[\d.,\s]*$|^-?\d[\d.,\s]*(\p{Sc}
 export const BOOLEAN: RegExp = /^(?:true|false)$/i;
 export const LIKE_JSON: RegExp = /^\s*["[{]/;
 /** An object of JSON begins with a name and a colon. */
-export const JSON_OBJECT: RegExp = /^\s*\{\s*"(?:[^"\\]|\\.)*"\s*:/;
+export const JSON_OBJECT: RegExp = /^\s*\{\s*"[^"\\]*(?:\\.[^"\\]*)*"\s*:/;
 
 /** No number, boolean or null begins with one of these letters. */
 const PLAIN_WORD = /^[a-eg-mo-su-z]/i;
@@ -43,7 +43,7 @@ const ROUNDED = /^-?\d(?:[.,]\d{1,14})?E\+(?:1[1-9]|[2-9]\d)$/;
 /** Fifteen digits and the point. */
 const MAX_EXACT_LENGTH = 16;
 /** An element of an array of PostgreSQL: in quotes, or up to the next comma or brace. */
-const ELEMENT_OR_BRACE = /"(?:[^"\\]|\\.)*"|[^\s"{},:][^"{},]*|[{}]/gs;
+const ELEMENT_OR_BRACE = /"[^"\\]*(?:\\.[^"\\]*)*"|[^\s"{},:][^"{},]*|[{}]/gs;
 
 /** A column with this many different cells is not worth remembering. */
 const MAX_WORDS = 12;

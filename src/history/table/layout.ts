@@ -64,7 +64,7 @@ export function findEscaping(blocks: readonly string[], { delimiter }: Header): 
   if (!blocks.some((block) => block.includes('\\'))) return 'quotes';
   const has = (pattern: string): boolean => blocks.some((block) => new RegExp(pattern, 'm').test(block));
   const cell = `(?:^|[${delimiter}])`;
-  const inQuotes = String.raw`${cell}"(?:[^"\\\n]|\\[^"])*`;
+  const inQuotes = String.raw`${cell}"[^"\\\n]*(?:\\[^"][^"\\\n]*)*`;
   if (has(String.raw`${inQuotes}\\"[^"${delimiter}\r\n]`)) return 'both';
   const hasNull = has(String.raw`${cell}\\N(?:$|[${delimiter}])`);
   const isNeeded = hasNull || (delimiter === '\t' && has(String.raw`\\[\\\t\n]`));

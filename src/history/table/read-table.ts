@@ -27,7 +27,7 @@ export async function readTable(
   let rows: RowSplitter | undefined;
   let rest = '';
   for await (const text of decodeText(chunks, () => rows?.line ?? 1)) {
-    const end = Math.max(text.lastIndexOf('\n'), header?.newline === '\n' ? -1 : text.lastIndexOf('\r')) + 1;
+    const end = text.lastIndexOf(header?.newline ?? (text.includes('\n') ? '\n' : '\r')) + 1;
     if (end > 0) held.push(rest + text.slice(0, end));
     rest = end > 0 ? text.slice(end) : rest + text;
     rejectLongOperation(rest.length);

@@ -17,13 +17,23 @@ const TYPED_LIKE: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** A number or a string in JSON, with the name of its field if it has one. */
-const JSON_SCALAR = /(?:"([^"\\]*)"\s*:\s*)?(?:(-?\d[\d.]*)|"((?:[^"\\]|\\.)*)")/g;
+const JSON_SCALAR = /(?:"([^"\\]*)"\s*:\s*)?(?:(-?\d[\d.]*)|"([^"\\]*(?:\\.[^"\\]*)*)")/g;
 
 /** Tells JSON from a text such as `[draft] title` by its ends, which is quicker than parsing it. */
-const WHOLE_JSON = /^\s*(?:\[\s*(?:[-\d"[\]{]|null|true|false)(?:.*\])?|\{.*\}|"(?:[^"\\]|\\.)*")\s*$/s;
+const WHOLE_JSON = /^\s*(?:\[\s*(?:[-\d"[\]{]|null|true|false)(?:.*\])?|\{.*\}|"[^"\\]*(?:\\.[^"\\]*)*")\s*$/s;
 
 /** The kinds of cells, as bits of a set. A letter is `t` or `f`, and an outcome a word such as `OK`. */
-const KINDS = { neutral: 0, number: 1, word: 2, letter: 4, outcome: 8, price: 16, list: 32, object: 64 } as const;
+const KINDS = {
+  neutral: 0,
+  number: 1,
+  word: 2,
+  letter: 4,
+  outcome: 8,
+  price: 16,
+  list: 32,
+  object: 64,
+  string: 128,
+} as const;
 
 type Kind = keyof typeof KINDS;
 
@@ -121,11 +131,13 @@ export class Survey {
     // Appending builds either a list or a text, and `get` shows which.
     const isAppendedText = group === 'value' && this.#hasAppends && this.#hasGets && !has('list');
     const isLikeText = isInJson(digits) || (hasWords && sent('number')) || isAppendedText;
+    // A writer that puts its texts in JSON's quotes would have done so with digits.
+    const isAllJson = has('string') && !hasWords;
     const hasLetters = isInJson(letters) || (hasWords && sent('letter'));
     const [sign, otherSign] = new Set(columns.flatMap(({ signs }) => [...signs]));
     const isData = !NEVER_TEXT.test(field);
     return {
-      isText: isData && isLikeText && !isInJson(numbers),
+      isText: isData && isLikeText && !isInJson(numbers) && !isAllJson,
       hasShortBooleans: !hasLetters && has('letter') && field !== 'key',
       hasArrays: !has('object'),
       requiresJson: group === 'value' && !hasWords,
@@ -146,7 +158,7 @@ export class Survey {
     if (LIKE_JSON.test(cell)) {
       if (!WHOLE_JSON.test(cell)) return KINDS.word;
       this.#addJson(cell);
-      return JSON_OBJECT.test(cell) ? KINDS.object : cell.startsWith('"') ? KINDS.neutral : KINDS.list;
+      return JSON_OBJECT.test(cell) ? KINDS.object : cell.startsWith('"') ? KINDS.string : KINDS.list;
     }
     if (cell === 't' || cell === 'f') return KINDS.letter;
     // Only the words in values and results must be told apart.

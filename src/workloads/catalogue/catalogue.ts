@@ -1,3 +1,4 @@
+import { FINAL_READ_OPTIONS } from '../../checkers/core/operations/final-reads.ts';
 import type { LinearizabilityOptions } from '../../checkers/linearizability/check-linearizability.ts';
 import { LINEARIZABLE_OPTIONS } from '../../checkers/linearizability/linearizable.ts';
 import { SESSION_GUARANTEES } from '../../checkers/sessions/check-session-guarantees.ts';
@@ -13,7 +14,7 @@ import { healthCheck } from './health-check.ts';
 import { LEASED_LOCK_OPTIONS, leasedLock, type LeasedLockOptions } from './leased-lock.ts';
 import { limit, type LimitOptions } from './limit.ts';
 import { kafka, KAFKA_OPTIONS, type KafkaOptions, queue, type QueueOptions, stream } from './messaging.ts';
-import { monotonic } from './monotonic.ts';
+import { monotonic, type MonotonicOptions } from './monotonic.ts';
 import { counter, echo, lock, set, type SetOptions, uniqueIds } from './objects.ts';
 import { payments, type PaymentsOptions } from './payments.ts';
 import {
@@ -28,6 +29,7 @@ import {
   type StalenessWorkloadOptions,
 } from './registers.ts';
 import { semaphore, type SemaphoreOptions } from './semaphore.ts';
+import { sequential } from './sequential.ts';
 import { keyValue, listAppend, rwRegister, TRANSACTION_OPTIONS, type TransactionOptions } from './transactions.ts';
 
 /** The options of all workloads in the catalogue. Each workload reads some of them. */
@@ -63,9 +65,10 @@ export interface CatalogueEntry {
   readonly accepts?: (invoke: Operation, options: WorkloadOptions) => boolean;
 }
 
-const SET = { options: ['fs', 'onlyFinalReads', 'readPercent'], hasKeys: true } as const;
+const SET = { options: ['fs', 'onlyFinalReads', 'readPercent', ...FINAL_READ_OPTIONS], hasKeys: true } as const;
 const KEYED = { options: ['fs'], hasKeys: true } as const;
-const DELIVERY = { options: ['fs', 'atLeastOnce'], hasKeys: true } as const;
+const EVENTUAL = { options: ['fs', ...FINAL_READ_OPTIONS], hasKeys: true } as const;
+const DELIVERY = { options: ['fs', 'atLeastOnce', ...FINAL_READ_OPTIONS], hasKeys: true } as const;
 const REPLICA_OPTIONS = ['fs', 'cache', 'initial'] as const;
 
 /**
@@ -93,8 +96,8 @@ export const CATALOGUE: readonly CatalogueEntry[] = [
   { name: 'set', aliases: ['set-full', 'g-set'], ...SET, create: set },
   { name: 'broadcast', ...SET, create: (options) => set({ ...options, broadcast: true }) },
   { name: 'counter', ...KEYED, create: () => counter() },
-  { name: 'g-counter', ...KEYED, create: () => counter({ eventual: true }) },
-  { name: 'pn-counter', ...KEYED, create: () => counter({ eventual: true, decrements: true }) },
+  { name: 'g-counter', ...EVENTUAL, create: (options) => counter({ ...options, eventual: true }) },
+  { name: 'pn-counter', ...EVENTUAL, create: (options) => counter({ ...options, eventual: true, decrements: true }) },
   {
     name: 'convergence',
     options: [
@@ -106,6 +109,7 @@ export const CATALOGUE: readonly CatalogueEntry[] = [
       'timestamps',
       'initial',
       'allowResurrection',
+      ...FINAL_READ_OPTIONS,
     ],
     create: convergent,
     hasKeys: true,
@@ -113,13 +117,28 @@ export const CATALOGUE: readonly CatalogueEntry[] = [
   },
   { name: 'echo', options: ['fs'], create: () => echo() },
   { name: 'unique-ids', ...KEYED, create: () => uniqueIds() },
-  { name: 'monotonic', ...KEYED, create: () => monotonic() },
+  {
+    name: 'monotonic',
+    options: ['fs', 'assume'],
+    hasKeys: true,
+    create: (options) => monotonic(options as MonotonicOptions),
+  },
   { name: 'queue', aliases: ['total-queue'], ...DELIVERY, create: queue },
   { name: 'stream', aliases: ['watch'], ...DELIVERY, create: stream },
   { name: 'kafka', options: ['fs', ...KAFKA_OPTIONS], create: kafka },
   {
     name: 'payments',
-    options: ['fs', 'accounts', 'retryPercent', 'conflictPercent', 'provider', 'keysPerAccount', 'ignoreFields'],
+    options: [
+      'fs',
+      'accounts',
+      'retryPercent',
+      'conflictPercent',
+      'provider',
+      'keysPerAccount',
+      'oneChargePerOrder',
+      'ignoreFields',
+      ...FINAL_READ_OPTIONS,
+    ],
     create: payments,
     alsoChecks: ['refund', 'list-refunds'],
   },
@@ -153,6 +172,7 @@ export const CATALOGUE: readonly CatalogueEntry[] = [
   },
   { name: 'long-fork', options: ['fs', 'isolation'], create: longFork },
   { name: 'causal-reverse', options: ['fs', 'isolation'], create: causalReverse, hasKeys: true },
+  { name: 'sequential', options: ['fs'], create: () => sequential() },
   { name: 'g2', options: ['fs', 'isolation'], create: g2, hasKeys: true },
   {
     name: 'bounded-staleness',

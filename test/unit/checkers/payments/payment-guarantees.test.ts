@@ -30,7 +30,9 @@ type Case = readonly [name: string, operations: readonly string[], expected: str
 
 function testVerdicts(topic: string, cases: readonly Case[], options?: PaymentsOptions): void {
   test.each(cases)(`${topic}: %s`, (_, operations, expected) => {
-    expect(summaryOf(verdictsOn(payments(options), [RETRIED, ...operations].join('; ')))).toBe(expected);
+    expect(
+      summaryOf(verdictsOn(payments({ lastReadsFinal: true, ...options }), [RETRIED, ...operations].join('; '))),
+    ).toBe(expected);
   });
 }
 
@@ -259,7 +261,7 @@ test.each([
   ['a timeout is retried', [timedOut(), charge(), list({})], 'holds'],
   ['the repeat is refused', [charge(), charge({}, 'fail already charged'), list({})], 'holds'],
   ['the only reply is a replay', [charge({}, row({ replayed: true })), list({})], 'holds'],
-  ['a charge is lost without any repeat', [charge(), list()], 'violated'],
+  ['a charge is lost without any repeat', [charge(), `${list()} final`], 'violated'],
 ])('repeats: %s', (_, operations, expected) => {
   expect(searchOf(script(operations.join('; ')))).toBe(expected);
 });

@@ -1,7 +1,7 @@
 // Tables and logs as databases, spreadsheets and loggers export them.
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { checkFile } from '../../../../playground/worker/check.ts';
 import { checkLinearizability } from '../../../../src/checkers/linearizability/check-linearizability.ts';
 import { readHistory } from '../../../../src/history/read.ts';
@@ -132,6 +132,8 @@ describe('the playground', () => {
     checkFile(new File([readFileSync(pathOf(name))], name), { spec: 'register', ...options }, [], () => undefined);
 
   test('doubts what the command doubts', async () => {
+    vi.stubGlobal('PAGE_ASSETS', { css: '', script: '' });
+    onTestFinished(() => void vi.unstubAllGlobals());
     expect(await play('by-client.csv')).toMatchObject({
       verdict: 'unknown',
       output: expect.stringContaining('try: npx capcheck check by-client.csv --spec register --sort') as unknown,
