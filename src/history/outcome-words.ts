@@ -2,6 +2,7 @@
 import { memoized } from '../support/memoized.ts';
 import { errorName } from './error-names.ts';
 import type { Outcome } from './history.ts';
+import { stringifyJson } from './json/exact-json.ts';
 
 /** A bare `error` is `info`, like any error that is not known to be definite. */
 const WORDS: Readonly<Record<Outcome, string>> = {
@@ -37,7 +38,7 @@ export const outcomeFieldNamed: (name: string) => OutcomeField | undefined = mem
 export function outcomeIn(field: OutcomeField, content: unknown): Outcome | undefined {
   // A call without a status may not have ended.
   if (content === null) return field === 'failure' ? 'ok' : 'info';
-  const text = String(content);
+  const text = typeof content === 'string' ? content : stringifyJson(content);
   const isYes = /^(?:true|t|yes|y)$/i.test(text) || (text === '1' && field !== 'status');
   const isNo = /^(?:false|f|no|n)$/i.test(text) || (text === '0' && field !== 'status');
   if (isYes || isNo) return isYes === (field === 'failure') ? 'fail' : 'ok';

@@ -41,7 +41,8 @@ export class RecordOutcomes {
       const field = outcomeFieldNamed(name);
       if (field === undefined || ignoreFields?.includes(name) === true) continue;
       const content = record[name] ?? null;
-      const stated = outcomeIn(field, names?.words?.get(String(content)) ?? content);
+      const word = typeof content === 'string' ? content : stringifyJson(content);
+      const stated = outcomeIn(field, names?.words?.get(word) ?? content);
       // The status of a payment has more meanings, such as `pending`, which its checks know.
       const isOfPayment = (f === 'charge' || f === 'refund') && (names?.fields?.get(name) ?? name) === 'status';
       if (stated === undefined || (isOfPayment && (stated !== 'info' || content === null))) continue;

@@ -132,7 +132,7 @@ describe('the playground', () => {
     checkFile(new File([readFileSync(pathOf(name))], name), { spec: 'register', ...options }, [], () => undefined);
 
   test('doubts what the command doubts', async () => {
-    vi.stubGlobal('PAGE_ASSETS', { css: '', script: '' });
+    vi.stubGlobal('PAGE_ASSETS', { script: '', policy: '' });
     onTestFinished(() => void vi.unstubAllGlobals());
     expect(await play('by-client.csv')).toMatchObject({
       verdict: 'unknown',
