@@ -2,7 +2,7 @@ import { checkedHistory, hasGuesses, resultOfCheck, underGuesses } from '../../s
 import { formatResult } from '../../src/actions/check/findings-text.ts';
 import { checkGuarantees } from '../../src/checkers/core/claims/check-claim.ts';
 import { labelFindings, labelSource } from '../../src/checkers/core/claims/labels.ts';
-import { adviseOn, checkCommand } from '../../src/cli/check/advise.ts';
+import { adviseOnFile, checkCommand } from '../../src/cli/check/advise.ts';
 import type { CheckOptions } from '../../src/cli/check/check-options.ts';
 import { prepareJob } from '../../src/cli/check/prepare-job.ts';
 import type { System } from '../../src/definition/systems/system.ts';
@@ -48,7 +48,7 @@ export async function checkFile(
     const { verdict } = result;
     report({ text: `Verdict: ${verdict}. Drawing the page` });
     const advice =
-      verdict === 'unknown' && hasGuesses(check) ? await adviseOn({ open, prepare }, options, undefined) : [];
+      verdict === 'unknown' && hasGuesses(check) ? await adviseOnFile({ open, prepare }, options, undefined) : [];
     const command = checkCommand(file.name, options);
     return {
       verdict,
@@ -62,7 +62,7 @@ export async function checkFile(
   } catch (error) {
     if (!(error instanceof HistoryError)) throw error;
     const line = lines[error.place.operation ?? -1];
-    const advice = await adviseOn({ open, prepare }, options, error);
+    const advice = await adviseOnFile({ open, prepare }, options, error);
     const place = { file: file.name, ...(line !== undefined && { line }), ...error.place };
     throw new HistoryError([error.problem, ...advice].join('\n'), place);
   }

@@ -6,6 +6,9 @@ import type { Outcome } from './history.ts';
 import { stringifyJson } from './json/exact-json.ts';
 import { type OutcomeField, outcomeFieldNamed, outcomeIn } from './outcome-words.ts';
 
+/** The names of fields that may say why a call failed. */
+const EXPLAINS = /err|exception|reason|cause|message|msg|detail/i;
+
 export class RecordOutcomes {
   /** The fields that have given an outcome because of their names. */
   readonly fields: Set<string> = new Set();
@@ -18,7 +21,7 @@ export class RecordOutcomes {
     const [typeName = 'type'] = [...(options.names?.fields ?? [])].find(([, ours]) => ours === 'type') ?? [];
     this.#options = options;
     this.#definiteErrors = definiteErrors.map(errorName);
-    this.#typeField = outcomeFieldNamed(typeName) ?? 'status';
+    this.#typeField = outcomeFieldNamed(typeName) ?? (typeName === 'result' ? 'success' : 'status');
   }
 
   /** Only a definite error means `fail`. Any other error leaves the outcome unknown. */
@@ -59,7 +62,8 @@ export class RecordOutcomes {
     const ofError = this.ofError(record['error']);
     if (stated === 'ok') return ofError;
     if (ofError === 'ok' && typeof content !== 'boolean' && !isNoError(content)) record['error'] = content;
-    const isRefused = stated === 'fail' && !isUnanswered(record['error']);
+    const isRefused =
+      stated === 'fail' && !Object.keys(record).some((name) => EXPLAINS.test(name) && isUnanswered(record[name]));
     return isRefused || this.ofError(record['error']) === 'fail' ? 'fail' : 'info';
   }
 }

@@ -34,6 +34,8 @@ interface Attempt {
   /** Whether the check reached a verdict that rests on no guess of the reader. */
   readonly works: boolean;
   readonly fix: Fix | undefined;
+  /** Why the file was refused. */
+  readonly problem?: string;
   /** The first rows, as operations. */
   readonly rows: readonly string[];
 }
@@ -43,7 +45,7 @@ interface Attempt {
  *
  * @param refusal undefined for a doubt
  */
-export async function adviseOn(
+export async function adviseOnFile(
   file: Rereadable,
   given: CheckOptions,
   refusal: HistoryError | undefined,
@@ -74,6 +76,8 @@ export async function adviseOn(
     lines.push('the first rows are:', ...indented(records.slice(0, ROWS_SHOWN).map(fieldsText)));
   const when = conditions.length === 0 ? '' : `if ${conditions.join(', and ')}, `;
   if (isSolved) lines.push(`${when}try: ${checkCommand(job.file, options)}`);
+  else if (options !== given && attempt.problem !== undefined)
+    lines.push(`${checkCommand(job.file, options)} gets further, but stops at: ${attempt.problem}`);
   return indented(lines);
 }
 
@@ -96,7 +100,7 @@ async function attemptWith(file: Rereadable, options: CheckOptions): Promise<Att
   } catch (error) {
     if (!(error instanceof HistoryError || error instanceof UsageError)) throw error;
     const fix = (error instanceof HistoryError && error.fix) || namesFor((await sampleOf(file, job)).records, job);
-    return { works: false, fix, rows: firstRows(operations, lines) };
+    return { works: false, fix, problem: error.message, rows: firstRows(operations, lines) };
   }
 }
 

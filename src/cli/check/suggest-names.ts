@@ -60,6 +60,9 @@ export function suggestNames(records: readonly Fields[], given: ForeignNames, op
   if (times.length === 1 || nameOf('return') !== undefined) choose(times[0]!, (name) => usualField(name) === 'time');
   if (names.filter(isDate).length >= times.length) for (const field of times) choose(field, isDate);
 
+  // A call with only one time is a completion.
+  if (nameOf('call') === undefined) choose('time');
+
   const isBank = operations.includes('transfer');
   if (isBank && names.includes('amount') && fieldOf('amount') === 'amount') map.set('amount', 'value.amount');
   const data = isPayments ? PAYMENT_FIELDS : isBank ? ['value.from', 'value.to'] : ['key', 'value'];
@@ -69,6 +72,12 @@ export function suggestNames(records: readonly Fields[], given: ForeignNames, op
   const result = names.find((name) => isFree(name) && usualField(name) === 'result');
   if (result !== undefined && (hasInvocations || nameOf('result') === undefined))
     map.set(result, hasInvocations ? 'value' : 'result');
+
+  // What an update returns may only say whether it succeeded.
+  const answered = calls.filter(({ result: answer = null }) => answer !== null);
+  const isSuccess = (call: Fields): boolean =>
+    typeof call['result'] === 'boolean' && !['read', 'get', 'contains'].includes(call[nameOf('f') ?? ''] as string);
+  if (nameOf('type') === undefined && answered.length > 0 && answered.every(isSuccess)) map.set('result', 'type');
 
   const fs = wordsIn(calls, nameOf('f') ?? '').filter((word) => given.words?.has(word) !== true);
   const words = [

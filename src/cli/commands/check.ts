@@ -84,9 +84,9 @@ async function advise(
   const { spec, isolation, workload, claim, maxStaleness, follow } = options;
   const isInferred = (spec ?? isolation ?? workload ?? claim ?? maxStaleness) === undefined;
   if (isInferred || follow === true || path === STANDARD_INPUT || !isRegularFile(path)) return [];
-  const { adviseOn } = await import('../check/advise.ts');
+  const { adviseOnFile } = await import('../check/advise.ts');
   const open = (encoding: string | undefined) => openSource(path, undefined, encoding);
-  return adviseOn({ open, prepare: (flags) => prepareJob(path, flags, load, { loadSpec }) }, options, refusal);
+  return adviseOnFile({ open, prepare: (flags) => prepareJob(path, flags, load, { loadSpec }) }, options, refusal);
 }
 
 /** Below this size, only a search can take long. */

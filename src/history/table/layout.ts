@@ -32,12 +32,14 @@ export function findHeader(lines: string, theirs: readonly string[], isWhole: bo
   // Trimming removes the carriage return of a Windows line, so a file may mix both kinds.
   const newline = lines.includes('\n') ? '\n' : '\r';
   const candidates = DELIMITERS.flatMap((delimiter) =>
-    Papa.parse<string[]>(lines, { delimiter, newline, preview: MAX_HEADER_ROW }).data.map((cells, row) => {
-      const count = cells.filter(isKnown).length;
-      const width = cells.filter((cell) => /^\s*\p{L}/u.test(cell)).length;
-      // One known name may as well be a cell, or a word of the title.
-      return { delimiter, row, cells, width, score: count < 2 ? 0 : count };
-    }),
+    Papa.parse<string[]>(lines, { delimiter, newline, fastMode: false, preview: MAX_HEADER_ROW }).data.map(
+      (cells, row) => {
+        const count = cells.filter(isKnown).length;
+        const width = cells.filter((cell) => /^\s*\p{L}/u.test(cell)).length;
+        // One known name may as well be a cell, or a word of the title.
+        return { delimiter, row, cells, width, score: count < 2 ? 0 : count };
+      },
+    ),
   );
   const [best] = candidates.sort((a, b) => b.score - a.score || b.width - a.width);
   const mayFollow = !isWhole && candidates.every(({ row }) => row < MAX_HEADER_ROW - 1);

@@ -5,8 +5,8 @@ import { decodeText, rejectLongOperation } from '../lines.ts';
 import { outcomeFieldNamed, outcomeOfWord } from '../outcome-words.ts';
 import { CellReader, countIn } from './cells.ts';
 import { findEscaping, findHeader, type Header } from './layout.ts';
-import { type Cell, RowSplitter } from './split-rows.ts';
-import { Survey } from './survey.ts';
+import { type TableCell, RowSplitter } from './split-rows.ts';
+import { TableSurvey } from './survey.ts';
 
 /** A row of sums has none of these fields. */
 const OF_OPERATIONS = ['time', 'call', 'process', 'type', 'f', 'idempotencyKey'];
@@ -53,26 +53,26 @@ function prepare(
   const { names, delimiter } = header;
   const fields = names.map((name) => options.names?.fields?.get(name) ?? name);
   const escaping = findEscaping(blocks, header);
-  const survey = new Survey(names, fields, options);
+  const survey = new TableSurvey(names, fields, options);
   const firstPass = new RowSplitter(header, escaping, (cells) => {
     if (kindOfRow(cells, names, fields) === 'record') survey.add(cells);
   });
   blocks.forEach((block, i) => firstPass.take(block, isWhole && i === blocks.length - 1));
   if (survey.rows === 0 && !isWhole) return undefined;
 
-  const columns = names.map(
-    (name, i) => new CellReader(name, fields[i]!, survey.typeOf(i, firstPass.quotesAllText, isWhole), delimiter),
-  );
+  const columns = names.map((name, i) => new CellReader(name, fields[i]!, survey.typeOf(i, isWhole), delimiter));
   const outcomes = fields.includes('type') ? 'none' : survey.outcomesInResults();
-  const [value = '', result = ''] = ['value', 'result'].map((field) => names[fields.indexOf(field)]);
+  const [f = '', value = '', result = ''] = ['f', 'value', 'result'].map((field) => names[fields.indexOf(field)]);
   return new RowSplitter(header, escaping, (cells, line) => {
     const kind = kindOfRow(cells, names, fields);
     if (kind === 'remark') options.onRemark?.(line);
     if (kind !== 'record') return;
     const record = recordOf(cells, columns);
-    // What a read returns beside other values may be a value too. What an update returns is its outcome.
-    const mayBeOutcome = outcomes === 'all' || (outcomes === 'some' && record[value] !== undefined);
-    if (mayBeOutcome && typeof record[result] === 'string' && outcomeOfWord(record[result]) !== undefined) {
+    if (survey.hasCasBits && record[f] === 'cas' && typeof record[result] === 'number')
+      record[result] = record[result] === 1;
+    const outcome = outcomes === 'none' ? undefined : outcomeOfWord(record[result]);
+    // Beside other values, an `OK` that a read returns is a value too.
+    if (outcome !== undefined && (outcome !== 'ok' || outcomes === 'all' || record[value] !== undefined)) {
       record['outcome'] ??= record[result];
       record[result] = undefined;
     }
@@ -82,7 +82,7 @@ function prepare(
 
 /** A row is `blank` if it is empty, repeats the header, or counts the rows as `psql` does. A `remark` is a comment or a sum. */
 function kindOfRow(
-  cells: readonly Cell[],
+  cells: readonly TableCell[],
   names: readonly string[],
   fields: readonly string[],
 ): 'record' | 'blank' | 'remark' {
@@ -99,7 +99,7 @@ function kindOfRow(
   return isSum ? 'remark' : 'record';
 }
 
-function recordOf(cells: readonly Cell[], columns: readonly CellReader[]): Record<string, unknown> {
+function recordOf(cells: readonly TableCell[], columns: readonly CellReader[]): Record<string, unknown> {
   const record: Record<string, unknown> = {};
   for (let i = 0; i < Math.max(cells.length, columns.length); i++) {
     const column = columns[i];

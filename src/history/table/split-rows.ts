@@ -4,22 +4,22 @@ import { rejectLongOperation } from '../lines.ts';
 import type { Escaping, Header } from './layout.ts';
 
 /** A quoted cell is its exact text. A bare one is trimmed, and is null if it is empty or spells NULL. */
-export type Cell = string | null;
+export type TableCell = string | null;
 
 /** Splits the lines below a header into rows of cells. */
 export class RowSplitter {
   /** The line on which the next row starts. */
   line = 1;
   /** Whether the header's names are in quotes. Its writer then quotes every text, and not only where it must. */
-  quotesAllText = false;
+  #quotesAllText = false;
   readonly #header: Header;
   readonly #escaping: Escaping;
-  readonly #visit: (cells: Cell[], line: number) => void;
+  readonly #visit: (cells: TableCell[], line: number) => void;
   #rowsToSkip: number;
   /** The beginning of a row whose quote is still open. */
   #pending = '';
 
-  constructor(header: Header, escaping: Escaping, visit: (cells: Cell[], line: number) => void) {
+  constructor(header: Header, escaping: Escaping, visit: (cells: TableCell[], line: number) => void) {
     this.#header = header;
     this.#escaping = escaping;
     this.#visit = visit;
@@ -43,7 +43,7 @@ export class RowSplitter {
         this.line++;
       start = cursor;
       if (errors.length > 0) throw new HistoryError('a quote in this row is not closed, or not doubled', { line });
-      if (--this.#rowsToSkip === 0) this.quotesAllText = text[from] === '"' && /"\s*$/.test(text.slice(from, cursor));
+      if (--this.#rowsToSkip === 0) this.#quotesAllText = text[from] === '"' && /"\s*$/.test(text.slice(from, cursor));
       if (this.#rowsToSkip >= 0) return;
       try {
         this.#visit(this.#cellsOf(data[0]!, quotedText, from), line);
@@ -58,7 +58,7 @@ export class RowSplitter {
   }
 
   /** The parser doesn't say which cells were quoted, so this follows them through the text of their row. */
-  #cellsOf(parsed: Cell[], text: string, start: number): Cell[] {
+  #cellsOf(parsed: TableCell[], text: string, start: number): TableCell[] {
     for (let i = 0, at = start; i < parsed.length; i++) {
       const cell = parsed[i]!;
       const isQuoted = at < text.length && text[at] === '"';
@@ -70,14 +70,14 @@ export class RowSplitter {
     return parsed;
   }
 
-  #bare(cell: string): Cell {
+  #bare(cell: string): TableCell {
     // Most cells begin and end with a digit or a letter that rules out both padding and NULL.
     if (cell.length > 0 && isPlain(cell.charCodeAt(0)) && isPlain(cell.charCodeAt(cell.length - 1))) return cell;
     // A database pads no cell.
     const text = this.#escaping === 'backslashes' ? cell.replace(/\r$/, '') : cell.trim();
     const isNull = text === '' || text === 'null' || text === 'NULL' || text === '\\N';
     // R writes NA.
-    return isNull || (this.quotesAllText && text === 'NA') ? null : text;
+    return isNull || (this.#quotesAllText && text === 'NA') ? null : text;
   }
 }
 

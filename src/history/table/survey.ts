@@ -4,7 +4,7 @@ import type { TableOptions } from '../format.ts';
 import { outcomeOfWord } from '../outcome-words.ts';
 import { BOOLEAN, type ColumnType, DECIMAL_COMMA, GROUPED, JSON_OBJECT, LIKE_JSON } from './cells.ts';
 import { countIn, NUMBER, PRICE, TIME_FIELDS } from './cells.ts';
-import type { Cell } from './split-rows.ts';
+import type { TableCell } from './split-rows.ts';
 
 /** In these, a number keeps its meaning beside words, as a client's does beside `nemesis`. */
 const NEVER_TEXT = /^(?:index|time|call|return|process|type|f|error|node|final\?|amount|status|.*Timestamp)$/;
@@ -16,11 +16,11 @@ const TYPED_LIKE: ReadonlyMap<string, string> = new Map([
   ['charge', 'idempotencyKey'],
 ]);
 
-/** A number or a string in JSON, with the name of its field if it has one. */
-const JSON_SCALAR = /(?:"([^"\\]*)"\s*:\s*)?(?:(-?\d[\d.]*)|"([^"\\]*(?:\\.[^"\\]*)*)")/g;
+/** A number or a string in JSON that has no escapes, with the name of its field if it has one. */
+const JSON_SCALAR = /(?:"([^"]*)"\s*:\s*)?(?:(-?\d[\d.]*)|"([^"]*)")/g;
 
 /** Tells JSON from a text such as `[draft] title` by its ends, which is quicker than parsing it. */
-const WHOLE_JSON = /^\s*(?:\[\s*(?:[-\d"[\]{]|null|true|false)(?:.*\])?|\{.*\}|"[^"\\]*(?:\\.[^"\\]*)*")\s*$/s;
+const WHOLE_JSON = /^\s*(?:\[\s*(?:[-\d"[\]{]|null|true|false)(?:.*\])?|\{.*\}|"[^"]*")\s*$/s;
 
 /** The kinds of cells, as bits of a set. A letter is `t` or `f`, and an outcome a word such as `OK`. */
 const KINDS = {
@@ -51,8 +51,10 @@ interface Column {
 }
 
 /** Collects what the cells of a table are like. */
-export class Survey {
+export class TableSurvey {
   rows = 0;
+  /** Whether every `cas` returns 0 or 1, which are MySQL's booleans. */
+  hasCasBits = true;
   readonly #columns: readonly Column[];
   readonly #options: TableOptions;
   readonly #dates = new DateOrders();
@@ -61,9 +63,10 @@ export class Survey {
   readonly #type: number;
   #hasAppends = false;
   #hasGets = false;
-  /** What the JSON cells have under each name. The items of lists are under `value`. */
+  /** What the JSON cells have under each name. */
   readonly #inJson = { numbers: new Set<string>(), digits: new Set<string>(), letters: new Set<string>() };
-  #hasBareNull = false;
+  /** A writer that quotes every cell has no other way to write null than `""`. */
+  #tellsEmptyFromNull = false;
 
   constructor(names: readonly string[], fields: readonly string[], options: TableOptions) {
     this.#columns = fields.map((field, i) => {
@@ -85,7 +88,7 @@ export class Survey {
     this.#type = fields.includes('call') ? -1 : fields.indexOf('type');
   }
 
-  add(cells: readonly Cell[]): void {
+  add(cells: readonly TableCell[]): void {
     this.rows++;
     const f = this.#wordAt(cells, this.#f);
     const isSent = f !== 'read' && f !== 'get' && (this.#type < 0 || this.#wordAt(cells, this.#type) === 'invoke');
@@ -94,9 +97,12 @@ export class Survey {
     for (let i = 0; i < this.#columns.length; i++) {
       const column = this.#columns[i]!;
       const cell = cells[i] ?? null;
-      if (cell === null) this.#hasBareNull = true;
+      if (cell === null) this.#tellsEmptyFromNull ||= column.name !== '';
       else if (column.isTime) this.#dates.add(cell);
-      else if (column.isTyped && cell !== '') {
+      else if (cell === '')
+        this.#tellsEmptyFromNull ||= column.field === 'value' && isSent && (f === 'write' || f === 'put');
+      else if (column.isTyped) {
+        if (f === 'cas' && column.field === 'result') this.hasCasBits &&= cell === '0' || cell === '1';
         const kind = this.#kindOf(cell, column);
         column.kinds |= kind;
         if (!column.hasValues || (isSent && column.field === 'value')) column.sent |= kind;
@@ -113,11 +119,10 @@ export class Survey {
   }
 
   /**
-   * @param quotesAllText see `RowSplitter.quotesAllText`
    * @param isWhole false if more rows may follow
    * @throws HistoryError if the dates can be read in two ways
    */
-  typeOf(position: number, quotesAllText: boolean, isWhole: boolean): ColumnType {
+  typeOf(position: number, isWhole: boolean): ColumnType {
     const { field, isTime } = this.#columns[position]!;
     const group = TYPED_LIKE.get(field) ?? field;
     const columns = this.#columns.filter((other) => (TYPED_LIKE.get(other.field) ?? other.field) === group);
@@ -141,14 +146,13 @@ export class Survey {
       hasShortBooleans: !hasLetters && has('letter') && field !== 'key',
       hasArrays: !has('object'),
       requiresJson: group === 'value' && !hasWords,
-      // A writer that quotes every text and leaves nothing bare has no other way to write null.
-      hasEmptyText: isData && (this.#hasBareNull || !quotesAllText),
+      hasEmptyText: isData && this.#tellsEmptyFromNull,
       sign: otherSign === undefined && !hasWords && !sent('number') ? sign : undefined,
       dateOrder: isTime ? (this.#options.dateOrder ?? this.#dates.order(isWhole)) : undefined,
     };
   }
 
-  #wordAt(cells: readonly Cell[], position: number): string {
+  #wordAt(cells: readonly TableCell[], position: number): string {
     const word = position < 0 ? '' : (cells[position] ?? '');
     return this.#options.names?.words?.get(word) ?? word;
   }
@@ -156,8 +160,9 @@ export class Survey {
   #kindOf(cell: string, column: Column): number {
     if (countIn(cell) >= 0) return KINDS.number;
     if (LIKE_JSON.test(cell)) {
-      if (!WHOLE_JSON.test(cell)) return KINDS.word;
-      this.#addJson(cell);
+      const json = cell.includes('\\') ? cell.replace(/\\./gs, '_') : cell;
+      if (!WHOLE_JSON.test(json)) return KINDS.word;
+      this.#addJson(json, column.hasValues ? 'value' : column.name);
       return JSON_OBJECT.test(cell) ? KINDS.object : cell.startsWith('"') ? KINDS.string : KINDS.list;
     }
     if (cell === 't' || cell === 'f') return KINDS.letter;
@@ -171,13 +176,14 @@ export class Survey {
     return KINDS.price;
   }
 
-  #addJson(cell: string): void {
+  /** @param unnamed the name under which the items of a list count */
+  #addJson(cell: string, unnamed: string): void {
     // The elements of PostgreSQL's arrays have no types either.
     if (cell.startsWith('{') && !JSON_OBJECT.test(cell)) return;
     const { numbers, digits, letters } = this.#inJson;
     // Most lists have only numbers, and then the first one has told everything.
-    if (numbers.has('value') && !cell.includes('"')) return;
-    for (const [, name = 'value', number, text] of cell.matchAll(JSON_SCALAR))
+    if (numbers.has(unnamed) && !cell.includes('"')) return;
+    for (const [, name = unnamed, number, text] of cell.matchAll(JSON_SCALAR))
       if (number !== undefined) numbers.add(name);
       else if (text === 't' || text === 'f') letters.add(name);
       else if (NUMBER.test(text!)) digits.add(name);

@@ -32,9 +32,20 @@ describe('an outcome needs no flag', () => {
     ['success', 't', '', 0, '1 info'],
     ['success,error', 't,', 'f,connection reset', 0, '1 info'],
     ['success,error', 't,', 'f,check violation', 1, 'aborted-read'],
+    ['success,reason', 't,', 'f,timeout', 0, '1 info'],
     ['error', '00000', '08006', 0, '2 ok, 1 info'],
   ])('in the column %s, with %s and %s', async (header, ok, cells, code, text) => {
     expect(await check(withOutcome(header, ok, cells))).toEqual(result(code, text));
+  });
+
+  test('among the results of reads', async () => {
+    expect(await check(table('value,result', 'write,1,OK', 'read,,TIMEOUT', 'read,,1'))).toEqual(result(0, '1 info'));
+  });
+
+  test("but a cas that returns MySQL's false is not taken as applied", async () => {
+    const content = table('value,result', 'write,5,', 'cas,"[5,6]",1', 'cas,"[5,7]",0');
+    expect(await check(content, '--spec cas-register')).toEqual(result(254, '--map result=type'));
+    expect(await check(content, '--spec cas-register --map result=type')).toEqual(result(0, '1 fail'));
   });
 
   test('in a set', async () => {
