@@ -90,6 +90,7 @@ const SPLITTABLE: readonly HistoryRow[] = [
 
 export const HISTORY_ROWS: readonly HistoryRow[] = [
   ...SPLITTABLE,
+  row('sequential', stores.sequential),
   row('broadcast', stores.set('broadcast')),
   row('g-counter', stores.counter(1)),
   row('echo', stores.echo),

@@ -372,6 +372,19 @@ export const causalReverse: Factory = (random) => ({
   },
 });
 
+export const sequential: Factory = (random) => ({
+  next: (id) => ({ f: random.percent(50) ? 'read' : 'write', value: Math.floor(id / 4) }),
+  start() {
+    const written = new Set<unknown>();
+    return ({ f, value }) => {
+      if (f === 'read')
+        return { value: [value, [1, 0].map((i) => (written.has(value) ? `${Number(value)}_${i}` : null))] };
+      written.add(value);
+      return {};
+    };
+  },
+});
+
 export const bank: Factory = (random) => {
   const accounts = range(8);
   return {

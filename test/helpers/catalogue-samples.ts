@@ -247,6 +247,10 @@ export const WORKLOAD_SAMPLES: Readonly<Record<string, WorkloadSample>> = {
     history: calls('write 1', 'write 2', 'read → [1,2]'),
     violations: [calls('write 1', 'write 2', 'read → [2]')],
   },
+  sequential: {
+    history: calls('write 1', "read 1 → [1,[null,'1_1','1_0']]"),
+    violations: [calls('write 1', "read 1 → [1,['1_2',null,'1_0']]"), calls("read 1 → [1,['1_1','1_0']]")],
+  },
   g2: {
     history: calls('insert [0,[1,null]]', "insert [0,[null,2]] fails 'exists'"),
     violations: [calls('insert [0,[1,null]]', 'insert [0,[null,2]]')],

@@ -5,6 +5,6 @@ import { canConverge, randomReplicaHistory } from './slow/convergence.ts';
 export function compareConvergence(seed: number): { readonly verdict: string; readonly agrees: boolean } {
   const history = randomReplicaHistory(seed);
   const unordered = seed % 2 === 0;
-  const { verdict } = convergent({ unordered }).guarantees[0]!.check(history);
+  const { verdict } = convergent({ unordered, lastReadsFinal: true }).guarantees[0]!.check(history);
   return { verdict, agrees: (verdict !== 'violated') === canConverge(history, unordered) };
 }

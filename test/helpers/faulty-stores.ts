@@ -95,7 +95,7 @@ export const STORES: Readonly<Record<string, Store>> = {
   'a linearizable set': collection('--spec set', 'add'),
   'a linearizable log': collection('--spec append-only-log', 'append'),
   'a linearizable queue': queue('--spec fifo-queue'),
-  set: collection('--workload set', 'add'),
+  set: collection('--workload set --last-reads-final', 'add'),
   counter: collection('--workload counter', 'add', sum),
   queue: queue('--workload queue'),
   'list-append': transactions('--workload list-append', 'append', (log) => log),

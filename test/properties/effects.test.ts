@@ -56,6 +56,7 @@ function check(history: History, { mode, order, atLeastOnce }: Rules): Verdict {
       : { deliveries: { ...source, due: mode === 'drained' ? isEmpty : mode } }),
     order,
     atLeastOnce,
+    requireRepeat: false,
   }).check(history);
 }
 

@@ -79,7 +79,9 @@ test.each(['renew', 'keep', 'count', 'refuse'] as const)(
       expect(verdict.verdict !== 'violated', `seed ${seed}`).toBe(isPossible(history, reentry));
       outcomes.add(verdict.verdict === 'violated' ? verdict.anomalies[0].kind : verdict.verdict);
     }
-    expect(outcomes).toEqual(new Set(['holds', 'vacuous', 'double-grant', 'stale-token', 'lost-lease-renewed']));
+    expect(outcomes).toEqual(
+      new Set(['holds', 'vacuous', 'unknown', 'double-grant', 'stale-token', 'lost-lease-renewed']),
+    );
   },
 );
 

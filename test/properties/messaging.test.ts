@@ -20,7 +20,7 @@ test.each(SUBJECTS)('$name: the check agrees with a search of all executions, of
 });
 
 test.each([false, true])('long streams with atLeastOnce %s: only a buggy store is reported', (atLeastOnce) => {
-  const { check } = streamDelivery({ atLeastOnce });
+  const { check } = streamDelivery({ atLeastOnce, allowUnreadWrites: true });
   const shape = { operations: 300, clients: 8, failing: 5, unknown: 5, misreported: 0, marked: 50 };
   for (const seed of seeds(scaled(300))) {
     const random = new Random(seed);

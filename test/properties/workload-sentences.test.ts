@@ -63,7 +63,7 @@ function historyOf({ update, read, query }: Store, seed: number, isLossy: boolea
 
 function anomaliesOf(workload: string, history: History): readonly Anomaly[] {
   return checkGuarantees(history, workloadNamed(workload)).flatMap(({ verdict }) =>
-    verdict.verdict === 'violated' ? verdict.anomalies : [],
+    verdict.verdict === 'violated' ? verdict.anomalies : 'suspected' in verdict ? [verdict.suspected] : [],
   );
 }
 

@@ -270,12 +270,20 @@ export function withFinalCopies(
   const hasWritten = accesses.writes.some(({ operation }) => operation.outcome === 'ok');
   const isRead = (call: Invocation): boolean => Object.hasOwn(operations.reads, call.invoke.f) && isCovered(call);
   const marked = history.invocations.filter((call) => isRead(call) && isMarkedFinal(call));
+  // If reads can come back without an entry, as from a cache, a key may have been read although no copy shows it.
+  const hits = new Set(accesses.reads.map(({ operation }) => operation));
+  const hasMisses = history.invocations.some(
+    (call) =>
+      call.outcome === 'ok' && isRead(call) && !hits.has(call) && !Object.hasOwn(operations.writes, call.invoke.f),
+  );
 
   function checkWith(finals: readonly Access[]): Verdict {
     const copies = finals.flatMap((read) => copyIfQuiet(read, writesByKey.get(identityOf(read.key))));
     const { compared, untested } = coverageOf(copies, writesByKey);
     const whyVacuous = whyUntested(copies.length, compared, hasWritten || copies.some(({ value }) => !isEmpty(value)));
-    const assumed = describeUnread(untested, marked).map((what) => unreadWrites(what, ADVICE_ON_UNREAD, options));
+    const assumed = describeUnread(hasMisses ? [] : untested, marked).map((what) =>
+      unreadWrites(what, ADVICE_ON_UNREAD, options),
+    );
     return check({ copies, assumed, ...(whyVacuous !== undefined && { whyVacuous }) });
   }
 

@@ -1,6 +1,6 @@
 // The one rule for what a check has proven, given what it took for granted.
 import type { Guessed } from '../../history/assumption.ts';
-import type { Assumption, Verdict, VerdictKind, Violated } from './verdict.ts';
+import type { Assumption, Unknown, Verdict, VerdictKind, Violated } from './verdict.ts';
 
 /**
  * Adds assumptions to a verdict, and returns what is proven without them.
@@ -25,7 +25,7 @@ export function withAssumptions(verdict: Verdict, added: readonly Assumption[]):
 
   const guesses = assumed.filter((one) => one.kind === 'guessed');
   const decisive = guesses.find(({ otherwise }) => otherwise !== verdict.verdict);
-  if (decisive !== undefined) return { verdict: 'unknown', exercised, reason: describeDoubt(verdict, decisive) };
+  if (decisive !== undefined) return doubted(verdict, decisive);
 
   // A witness is a witness, whatever else went unread.
   if (verdict.verdict === 'violated') return violatedAssuming(verdict, assumed);
@@ -55,9 +55,14 @@ const OUTCOMES: Readonly<Record<VerdictKind, string>> = {
   unknown: 'it is undecided',
 };
 
-function describeDoubt(verdict: Exclude<Verdict, { verdict: 'unknown' }>, guess: Guessed<VerdictKind>): string {
-  const { text, advice, otherwise } = guess;
-  if (verdict.verdict === 'violated')
-    return `${verdict.anomalies[0].message} That is a violation only if ${text}. ${advice}`;
-  return `${OUTCOMES[verdict.verdict]} if ${text}, but otherwise ${OUTCOMES[otherwise]}. ${advice}`;
+function doubted(verdict: Verdict, { text, advice, otherwise }: Guessed<VerdictKind>): Unknown {
+  const { exercised } = verdict;
+  if (verdict.verdict !== 'violated') {
+    const reason = `${OUTCOMES[verdict.verdict]} if ${text}, but otherwise ${OUTCOMES[otherwise]}. ${advice}`;
+    return { verdict: 'unknown', exercised, reason };
+  }
+  const [suspected] = verdict.anomalies;
+  const stop = suspected.message.endsWith('.') ? '' : '.';
+  const reason = `${suspected.message}${stop} That is a violation only if ${text}. ${advice}`;
+  return { verdict: 'unknown', exercised, reason, suspected };
 }

@@ -7,15 +7,7 @@ import { addCounts } from './counts.ts';
 import type { Guarantee } from './guarantee.ts';
 import { ifViolated, type IncrementalCheck } from './online/incremental-check.ts';
 import { hasFinalMarks, startsFinalPhase } from './operations/final-reads.ts';
-import {
-  type Anomaly,
-  type Assumption,
-  overallVerdict,
-  type Unknown,
-  type Vacuous,
-  type Verdict,
-  type Violated,
-} from './verdict.ts';
+import { type Anomaly, type Assumption, overallVerdict, type Unknown, type Verdict, type Violated } from './verdict.ts';
 
 interface KeyResult {
   readonly key: unknown;
@@ -121,7 +113,7 @@ function mergeFindings(results: readonly KeyResult[]): Verdict {
   const keys = { keys: results.length, ...(untestedKeys > 0 && { untestedKeys }) };
   const exercised = addCounts<string>([keys, ...results.map(({ verdict }) => verdict.exercised)]);
   const kind = overallVerdict(results.map(({ verdict }) => verdict.verdict));
-  if (kind === 'unknown' || kind === 'vacuous') return { verdict: kind, exercised, reason: reasonFor(kind, results) };
+  if (kind === 'unknown' || kind === 'vacuous') return { verdict: kind, exercised, ...reasonFor(kind, results) };
   const warnings = results.flatMap(({ key, verdict }) =>
     'reason' in verdict ? [] : (verdict.warnings ?? []).map((warning) => onKey(key, warning)),
   );
@@ -152,9 +144,12 @@ function citeKeys(results: readonly KeyResult[]): string {
   return `${results.length === 1 ? 'key' : 'keys'} ${keys.message}`;
 }
 
-function reasonFor(kind: 'unknown' | 'vacuous', results: readonly KeyResult[]): string {
+function reasonFor(kind: 'unknown' | 'vacuous', results: readonly KeyResult[]): Pick<Unknown, 'reason' | 'suspected'> {
   const first = results.find(({ verdict }) => verdict.verdict === kind)!;
-  return `${citeKeys([first])}: ${(first.verdict as Unknown | Vacuous).reason}`;
+  const { reason, suspected } = first.verdict as Unknown;
+  if (suspected === undefined) return { reason: `${citeKeys([first])}: ${reason}` };
+  const keyed = { ...suspected, ...onKey(first.key, suspected) };
+  return { reason: keyed.message + reason.slice(suspected.message.length), suspected: keyed };
 }
 
 /** Lists each assumption once, with the keys that it applies to. A key's verdict has settled its guesses already. */

@@ -125,6 +125,8 @@ export interface Unknown {
   readonly exercised: Exercised;
   /** Which budget ran out and how far the check got, or the guess and what decides it. */
   readonly reason: string;
+  /** The anomaly that a guess would prove. `reason` begins with its message. */
+  readonly suspected?: Anomaly;
 }
 
 /** The history never exercised the guarantee, so it is not evidence either way. */
@@ -198,6 +200,13 @@ export function combinedVerdict(demands: readonly GuaranteeOutcome[], isNarrowed
 /** The verdict on a single run, which is the narrowest search. */
 export function verdictOnRun(guarantees: readonly GuaranteeOutcome[]): VerdictKind {
   return combinedVerdict(guarantees, true);
+}
+
+/** Drops the certificate, which is as long as the history. */
+export function withoutCertificate(verdict: Verdict): Verdict {
+  if (!('certificate' in verdict)) return verdict;
+  const { certificate: _, ...rest } = verdict;
+  return rest;
 }
 
 /** Adds hints to a `violated` verdict. Other verdicts are returned unchanged. */

@@ -11,13 +11,16 @@ import { type Columns, columnsOf } from '../../history/columns.ts';
 import type { History } from '../../history/history.ts';
 import { cite, sentence } from '../../history/text/sentence.ts';
 import { checkOptions } from '../../support/options.ts';
+import { withAssumptions } from '../core/assumptions.ts';
 import type { StepBudget } from '../core/graph/path.ts';
 import { noteSearchSteps } from '../core/long-search.ts';
+import { neverSucceeded } from '../core/operations/outcomes-by-kind.ts';
 import type { Anomaly, Exercised, Verdict } from '../core/verdict.ts';
 import { budgetsOf } from './budgets.ts';
 import type { CallTable } from './call-table.ts';
 import type { ObjectOrder } from './certificate.ts';
 import {
+  checkColumns,
   evidenceIn,
   exerciseOf,
   initialOf,
@@ -80,7 +83,7 @@ export function checkWithPorcupine(history: History, options: PorcupineOptions):
   checkOptions('checkWithPorcupine()', options, LINEARIZABILITY_OPTIONS);
   const named = typeof options.spec === 'string' ? specOf(options.spec) : options.spec;
   const all = columnsOf(history, { independent: options.independent ?? false });
-  const { columns: recorded, spec, fs } = extendFor(all, named, options);
+  const { columns: recorded, spec, fs, asSwaps } = extendFor(all, named, options);
   const columns = withDefaults(withoutDrains(recorded, spec)?.columns ?? recorded, spec);
   const initial = initialOf(spec, options.initial);
   const { partitions, ok, fail, info } = partitionCalls(columns, spec, fs);
@@ -115,8 +118,13 @@ export function checkWithPorcupine(history: History, options: PorcupineOptions):
     objects.map(({ operations }) => operations),
     objects.map(({ longestFirst }) => longestFirst),
   );
-  const vacuous = whyVacuous(spec, exercised, options, evidenceIn(columns, partitions, spec, initial, fs));
-  const verdict = opinionOn(observed.columns, objects, exercised, extended, initial, vacuous);
+  const evidence = evidenceIn(columns, partitions, spec, initial, fs);
+  // What the history has tested, and whether it has another reading, is no matter of opinion.
+  const needsOwn = asSwaps !== undefined || neverSucceeded(evidence.kinds).length > 0;
+  const { kinds, doubt } = needsOwn ? checkColumns(all, options) : { ...evidence, doubt: undefined };
+  const vacuous = whyVacuous(spec, exercised, options, { ...evidence, kinds });
+  const opinion = opinionOn(observed.columns, objects, exercised, extended, initial, vacuous);
+  const verdict = opinion.verdict === 'holds' && doubt !== undefined ? withAssumptions(opinion, [doubt]) : opinion;
   const warned = verdict.verdict === 'holds' && warnOfUnmatched(options, observed.errors, observed.otherErrors);
   return {
     verdict: { ...verdict, ...warned },

@@ -92,14 +92,12 @@ export function convergent<const Rule extends ConflictRule | 'unknown' = 'unknow
     settleMicros: is.nonNegative,
     ...FINAL_READ_RULES,
   });
-  const { conflicts, settleMicros, lastReadsFinal } = options;
+  const { conflicts, settleMicros, lastReadsFinal, allowUnreadWrites } = options;
   const isSet = SET_RULES.some((rule) => rule === conflicts);
   const isCache = conflicts === 'cache';
   const { unordered = isSet || conflicts === 'siblings' } = options;
   // A set has no order, but a replica that repeats an element differs from one that doesn't.
   const normalize = options.unordered === true ? withSets : withoutOrder;
-  // Misses are not compared, so a cache need not show every key.
-  const allowUnreadWrites = isCache || options.allowUnreadWrites;
   const settings = {
     lastReadsFinal,
     allowUnreadWrites,

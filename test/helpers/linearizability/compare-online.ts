@@ -44,7 +44,10 @@ export function compareOnline(name: SpecName, subject: Subject, seed: number): V
   const fail = (problem: string): never => {
     throw new Error(`seed ${seed}: ${problem}\n${operations.map((one) => JSON.stringify(one)).join('\n')}`);
   };
-  if (verdict.verdict !== offline.verdict) fail(`online ${verdict.verdict}, offline ${offline.verdict}`);
+  // A monitor that has forgotten its first calls can't tell whether each cas was rightly refused.
+  const lacksCas = verdict.verdict === 'vacuous' && verdict.reason.startsWith('cas never succeeded');
+  if (verdict.verdict !== offline.verdict && !(lacksCas && offline.verdict === 'holds'))
+    fail(`online ${verdict.verdict}, offline ${offline.verdict}`);
   const countsOf = ({ exercised }: Verdict): string => COUNTS.map((count) => exercised[count]).join();
   if (verdict.verdict !== 'violated' && countsOf(verdict) !== countsOf(offline))
     fail(`online counts ${countsOf(verdict)}, offline ${countsOf(offline)}`);

@@ -20,23 +20,26 @@ export interface Subject {
   readonly isValid: (history: History) => boolean;
 }
 
+/** The search of all executions knows no guesses, and has no verdict for an unread write. */
+const DECLARED = { lastReadsFinal: true, allowUnreadWrites: true };
+
 export const SUBJECTS: readonly Subject[] = [
   ...[false, true].map((atLeastOnce): Subject => ({
     name: `stream, ${atLeastOnce ? 'at least' : 'exactly'} once`,
-    guarantees: stream({ atLeastOnce }).guarantees,
+    guarantees: stream({ ...DECLARED, atLeastOnce }).guarantees,
     store: (random, bugs) => streamStore(random, bugs, atLeastOnce),
     isValid: (history) => isValidStream(history, atLeastOnce),
   })),
   ...(['exactly once', 'at least once', 'acks'] as const).map((mode): Subject => ({
     name: `queue, ${mode}`,
-    guarantees: queue({ atLeastOnce: mode !== 'exactly once' }).guarantees,
+    guarantees: queue({ ...DECLARED, atLeastOnce: mode !== 'exactly once' }).guarantees,
     store: (random, bugs) => queueStore(random, bugs, mode),
     isValid: (history) => isValidQueue(history, mode !== 'exactly once'),
   })),
-  { name: 'payments', guarantees: payments().guarantees, store: paymentStore, isValid: isValidLedger },
+  { name: 'payments', guarantees: payments(DECLARED).guarantees, store: paymentStore, isValid: isValidLedger },
   ...[false, true].map((keysPerAccount): Subject => ({
     name: `payments with refunds and statuses, keys unique ${keysPerAccount ? 'per account' : 'overall'}`,
-    guarantees: payments({ keysPerAccount }).guarantees,
+    guarantees: payments({ ...DECLARED, keysPerAccount, oneChargePerOrder: true }).guarantees,
     store: (random, bugs) => shopStore(random, bugs, keysPerAccount),
     isValid: (history) => isValidShop(history, keysPerAccount),
   })),

@@ -34,7 +34,7 @@ test.each([
   ['violated', 2, 'abcabcabcabcabc', 'three do'],
   ['vacuous', 1, 'aaaabbb', 'only one holder outlasts the tolerance'],
 ])('a semaphore is %s with %i permits for %s: %s', (verdict, permits, holders) => {
-  expect(semaphore({ permits }).guarantees[0]!.check(stepsOf(holders)).verdict).toBe(verdict);
+  expect(semaphore({ permits, toleranceMillis: 300 }).guarantees[0]!.check(stepsOf(holders)).verdict).toBe(verdict);
 });
 
 test('steps that arrive together do not count as running time', () => {
@@ -42,7 +42,7 @@ test('steps that arrive together do not count as running time', () => {
     ...entry,
     time: Math.min(entry.time, 800_000_000),
   }));
-  expect(semaphore().guarantees[0]!.check(new History(delayed)).verdict).toBe('holds');
+  expect(semaphore({ toleranceMillis: 300 }).guarantees[0]!.check(new History(delayed)).verdict).toBe('holds');
 });
 
 test('a step of a holder that no operation names is an error of the test', () => {

@@ -12,7 +12,7 @@ import { withAssumptions } from '../assumptions.ts';
 import type { Guarantee } from '../guarantee.ts';
 import { INVARIANTS, isBrokenInvariant, NO_LIVELOCK } from '../implicit-guarantees.ts';
 import { checkIncomplete, orUnknown } from '../incomplete.ts';
-import { verdictOnRun, type Verdict } from '../verdict.ts';
+import { type Verdict, verdictOnRun, withoutCertificate } from '../verdict.ts';
 import { computeAvailabilityCost } from './availability-cost.ts';
 import type { GuaranteeResult, ClaimResult } from './claim-result.ts';
 import { declareOperations, type HistoryClaim } from './history-claim.ts';
@@ -171,11 +171,4 @@ function findUnreadable(operations: readonly Operation[], check: Guarantee['chec
   const isReadable = (length: number): boolean =>
     attempt(() => check(new History(operations.slice(0, length), { approximateTime: true }))) !== undefined;
   return partitionPoint(1, operations.length, isReadable) - 1;
-}
-
-/** Drops the certificate, which is as long as the history. Checkers and `checkGuarantees` still return it. */
-function withoutCertificate(verdict: Verdict): Verdict {
-  if (!('certificate' in verdict)) return verdict;
-  const { certificate: _, ...rest } = verdict;
-  return rest;
 }

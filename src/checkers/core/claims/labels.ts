@@ -56,6 +56,14 @@ export function labelSentence<Text extends Sentence>(text: Text, source: LabelSo
 
 /** Replaces the parts of every sentence in a verdict's anomalies. */
 export function mapParts(verdict: Verdict, replace: (part: Part) => Part): Verdict {
+  if (verdict.verdict === 'unknown' && verdict.suspected !== undefined) {
+    const suspected = mapSentence(verdict.suspected, replace);
+    return {
+      ...verdict,
+      suspected,
+      reason: suspected.message + verdict.reason.slice(verdict.suspected.message.length),
+    };
+  }
   if (verdict.verdict !== 'violated') return verdict;
   const map = (text: Sentence): Sentence => mapSentence(text, replace);
   const mapEdge = (edge: CycleEdge): CycleEdge => ({ ...edge, because: map(edge.because) });

@@ -1,14 +1,14 @@
 import { sameValue, ValueTable } from '../../../history/canonical.ts';
 import { errorLabels } from '../../../history/error-names.ts';
-import type { Invocation } from '../../../history/history.ts';
+import { History, type Invocation } from '../../../history/history.ts';
 import { splitPair } from '../../../history/operation.ts';
 import type { Operation } from '../../../history/operation.generated.ts';
 import type { IncrementalCheck, OnlineCheck, OpenCall } from '../../core/online/incremental-check.ts';
 import { findInvalidValue, hasUncheckedResult, requireUniformKeys } from '../../core/operations/signatures.ts';
-import { noOutcomes } from '../../core/operations/outcomes-by-kind.ts';
-import type { Exercised, Verdict, Violated } from '../../core/verdict.ts';
+import { neverSucceeded, noOutcomes } from '../../core/operations/outcomes-by-kind.ts';
+import { type Exercised, type Verdict, type Violated, withoutCertificate } from '../../core/verdict.ts';
 import { budgetsOf } from '../budgets.ts';
-import { showsEffect, verdictOn } from '../check-linearizability.ts';
+import { checkLinearizability, showsEffect, verdictOn } from '../check-linearizability.ts';
 import { noteOtherError, rejectedName, rejectionFinder } from '../rejections.ts';
 import { isExtraOperation, swappingWrite } from '../specs/extra-operations.ts';
 import { isDefaultInitial } from '../states.ts';
@@ -54,6 +54,8 @@ class LinearizabilityCheck implements IncrementalCheck {
   readonly #rejected = new Map<string, number>();
   readonly #otherErrors = new Set<string>();
   readonly #uncheckedResults = new Set<string>();
+  /** All calls, until the first `forget`. The offline check can decide more about them. */
+  #early: Invocation[] | undefined = [];
   /** What only the offline check can decide: sizes, swaps, and results that may be previous values. */
   #unmonitored: string | undefined;
   readonly #write: string | undefined;
@@ -73,6 +75,11 @@ class LinearizabilityCheck implements IncrementalCheck {
   }
 
   invoke(invocation: Invocation): (() => void) | undefined {
+    this.#early?.push(invocation);
+    return this.#track(invocation);
+  }
+
+  #track(invocation: Invocation): (() => void) | undefined {
     const { invoke } = invocation;
     const { spec, options, trustsHints } = this.#rules;
     const { f } = invoke;
@@ -115,7 +122,7 @@ class LinearizabilityCheck implements IncrementalCheck {
     const f = invoke.f === 'swap' ? swappingWrite(this.#rules.spec) : undefined;
     if (f === undefined) return undefined;
     const write: OpenCall['call'] = { invoke: { ...invoke, f }, completion: undefined, outcome: 'info' };
-    const complete = this.invoke(write);
+    const complete = this.#track(write);
     return () => {
       write.outcome = invocation.outcome;
       write.completion = invocation.completion && { ...invocation.completion, f };
@@ -135,6 +142,7 @@ class LinearizabilityCheck implements IncrementalCheck {
   }
 
   forget(): void {
+    this.#early = undefined;
     this.#recent.forget();
   }
 
@@ -153,7 +161,20 @@ class LinearizabilityCheck implements IncrementalCheck {
       else if (verdict?.verdict === 'unknown') undecided.push(`${verdict.reason}${HINT_ON_UNKNOWN}`);
     }
     if (this.#unmonitored !== undefined) undecided.push(`${this.#unmonitored}${HINT_ON_UNKNOWN}`);
-    return this.violation(false) ?? this.#verdictWithout(undecided);
+    return this.violation(false) ?? this.#decideOffline() ?? this.#verdictWithout(undecided);
+  }
+
+  /** Decides a short history with results that weren't monitored, or whose every `cas` may have been rightly refused. */
+  #decideOffline(): Verdict | undefined {
+    if (this.#early === undefined) return undefined;
+    if (this.#unmonitored === undefined && !neverSucceeded([this.#kinds]).includes('cas')) return undefined;
+    const entries = this.#early.flatMap(({ invoke, completion }) => (completion ? [invoke, completion] : [invoke]));
+    const history = new History(
+      entries.sort((a, b) => a.index - b.index),
+      { approximateTime: true },
+    );
+    const verdict = checkLinearizability(history, this.#rules.options);
+    return withoutCertificate({ ...verdict, exercised: this.#exercised() });
   }
 
   /** The verdict when there is no violation. It omits the linearization, which would be as long as the history. */
@@ -170,9 +191,7 @@ class LinearizabilityCheck implements IncrementalCheck {
       { exercised: this.#exercised(), undecided, ...evidence, ...names, ...none },
       this.#rules.options,
     );
-    if (verdict.verdict !== 'holds') return verdict;
-    const { certificate: _, ...rest } = verdict;
-    return rest;
+    return withoutCertificate(verdict);
   }
 
   #exercised(): Exercised {

@@ -376,13 +376,15 @@ describe('a design that needs all servers', () => {
 
   test('must not read without one if writes need only a majority', () => {
     const declared = afterFailover().declare({ ...ALL, write: { access: 'write', requires: 'quorum' } });
-    expect(verdictOn(send(declared, 0, '+', 'read'), minorityRefuses())).toBe('violated answered-in-minority');
+    expect(verdictOn(send(declared, 0, '+', 'read'), minorityRefuses({ leaseMicros: 0 }))).toBe(
+      'violated answered-in-minority',
+    );
   });
 
   test('is suggested if a minority reads while the majority cannot write', () => {
     const notesOn = (writes: string) => {
       const recording = send(send(afterFailover(), 0, '+', 'read'), 1, writes);
-      return minorityRefuses().notes!(recording.final().history());
+      return minorityRefuses({ leaseMicros: 0 }).notes!(recording.final().history());
     };
     expect(notesOn('-')).toEqual([expect.stringContaining("requires: 'all-servers'")]);
     expect(notesOn('-+')).toEqual([]);

@@ -151,6 +151,16 @@ describe('minority-refuses', () => {
     );
   });
 
+  test('a read is unknown until the claim says how long a lease lasts', () => {
+    const cutOff = (f: string) =>
+      new Recording().start('partition', 1, ALONE).wait(100).perform(0, f, ['x', 1]).history();
+    const verdictOn = (f: string, options = {}) => minorityRefuses(options).check(cutOff(f));
+    expect(verdictOn('read')).toHaveProperty('reason', expect.stringContaining('minorityRefuses({ leaseMicros })'));
+    expect(verdictOn('read', { leaseMicros: 0 })).toHaveProperty('hints', [expect.stringContaining('longer lease')]);
+    expect(verdictOn('read', { leaseMicros: 200_000 }).verdict).toBe('vacuous');
+    expect(verdictOn('write').verdict).toBe('violated');
+  });
+
   test('a charge under a new key changes state, so no lease justifies its success', () => {
     const lease = { group: 'g', ballot: 1, from: 1_000_000, until: 1_100_000 };
     const charge = { key: 'k', merchant: 'm', card: 'good', amount: 1 };

@@ -68,12 +68,12 @@ test('counts are summed, reasons and orders follow one another, and a hint is gi
     ],
     violations: [],
     hints: ['look here', 'and there'],
-    undecided: ['x is hard. A search was needed because repeated', 'y is hard'],
+    undecided: ['x is hard', 'y is hard'],
     fallbacks: new Set(['repeated', 'crashed']),
   });
   expect(verdictOn(joined, { spec: 'register' })).toMatchObject({
     verdict: 'unknown',
-    reason: '2 keys are undecided; x is hard',
+    reason: '2 keys are undecided; x is hard. A search was needed because repeated',
   });
 });
 

@@ -31,7 +31,12 @@ type Case = readonly [name: string, operations: readonly string[], expected: str
 function testVerdicts(topic: string, cases: readonly Case[], options?: PaymentsOptions): void {
   test.each(cases)(`${topic}: %s`, (_, operations, expected) => {
     expect(
-      summaryOf(verdictsOn(payments({ lastReadsFinal: true, ...options }), [RETRIED, ...operations].join('; '))),
+      summaryOf(
+        verdictsOn(
+          payments({ lastReadsFinal: true, oneChargePerOrder: true, ...options }),
+          [RETRIED, ...operations].join('; '),
+        ),
+      ),
     ).toBe(expected);
   });
 }

@@ -62,7 +62,7 @@ test.each<readonly [file: string, flags: string, verdict: string, kind: string |
   ['queue-drain-lost-item.edn', '--spec fifo-queue', 'violated', 'empty-read'],
   ['queue-drain-lost-item.edn', '--workload total-queue', 'violated', 'lost'],
   ['gossip-broadcast.edn', '--workload set-full', 'holds', undefined],
-  ['set-lacks-an-item.jsonl', '--workload set-full', 'violated', 'lost'],
+  ['set-lacks-an-item.jsonl', '--workload set-full --last-reads-final', 'violated', 'lost'],
 ])('%s %s: %s', async (file, flags, verdict, kind) => {
   const reported = await checkFile(fixture(file), ...flags.split(' '));
   expect(reported.verdict).toBe(verdict);

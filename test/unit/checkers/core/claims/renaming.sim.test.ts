@@ -117,7 +117,7 @@ const CONFIGURED: Readonly<Record<string, (name: Name) => readonly checkers.Guar
   ],
   evcache: (name) => [
     checkers.noPhantomValues(cacheOperations(name)),
-    checkers.convergence({ operations: cacheOperations(name) }),
+    checkers.convergence({ operations: cacheOperations(name), allowUnreadWrites: true }),
     checkers.boundedStaleness({ operations: cacheOperations(name), bound: { micros: 1000 } }),
     checkers.linearizableRegions(cacheOperations(name)),
   ],

@@ -62,7 +62,8 @@ test('a workflow continues as a new run when it requests one, and step numbers r
 });
 
 test('an accepted signal arrives once, and is looked at', () => {
-  const reported = (): Recording => begun().perform(2, 'signal-workflow', { ...TRIP, signal: 'go', request: 'a' });
+  const signal = { ...TRIP, signal: 'go', request: 'a' };
+  const reported = (): Recording => begun().perform(2, 'signal-workflow', signal).perform(2, 'signal-workflow', signal);
   expect(summaryOf(checkSignalDelivery(ended(reported(), STARTED, signaled('a'), decided(2))))).toBe('holds');
   expect(summaryOf(checkSignalDelivery(ended(reported(), STARTED, decided(1))))).toBe('violated lost');
   expect(summaryOf(checkSignalDelivery(ended(reported(), STARTED, signaled('a'), decided(1))))).toBe(
