@@ -3,6 +3,7 @@ import { quoted } from '../support/shell-words.ts';
 import { assume, type ReaderAssumption } from './assumption.ts';
 import { errorName } from './error-names.ts';
 import { type Fix, show } from './history-error.ts';
+import { isExtraField } from './intake.ts';
 import { outcomeFieldNamed, outcomeIn } from './outcome-words.ts';
 import { FIELDS } from './rename-fields.ts';
 import { PAYMENT_FIELDS } from './payment-names.ts';
@@ -68,7 +69,9 @@ export class UnreadFields {
     has.key ||= 'key' in record || (typeof value === 'object' && value !== null);
     has.time ||= has.call || 'time' in record || 'index' in record;
     for (const name in record) {
-      const content = READ.has(name) ? null : (record[name] ?? null);
+      // Comparing with the commonest names is quicker than a lookup.
+      const isRead = !isExtraField(name) || READ.has(name);
+      const content = isRead ? null : (record[name] ?? null);
       if (content === null) continue;
       let field = this.#fields.get(name);
       field ??= {

@@ -59,16 +59,27 @@ export function findHeader(lines: string, theirs: readonly string[], isWhole: bo
  * - `backslashes`: behind a backslash, as in the text formats of PostgreSQL and MySQL, where a quote means nothing;
  * - `both`: in quotes, with backslashes inside, as in MySQL's `ENCLOSED BY '"'`.
  */
-export type Escaping = 'quotes' | 'backslashes' | 'both';
+type Escaping = 'quotes' | 'backslashes' | 'both';
+
+export interface Dialect {
+  readonly escaping: Escaping;
+  /** Whether null is `\N`, so that an empty cell and `NULL` are texts. */
+  readonly hasEscapedNull: boolean;
+}
+
+export function findDialect(blocks: readonly string[], { delimiter }: Header): Dialect {
+  if (!blocks.some((block) => block.includes('\\'))) return { escaping: 'quotes', hasEscapedNull: false };
+  const escapedNull = new RegExp(String.raw`(?:^|[${delimiter}])\\N(?:$|[${delimiter}])`, 'm');
+  const hasEscapedNull = blocks.some((block) => escapedNull.test(block));
+  return { escaping: findEscaping(blocks, delimiter, hasEscapedNull), hasEscapedNull };
+}
 
 /** A backslash is an escape only if some cell needs that, and no cell rules it out. */
-export function findEscaping(blocks: readonly string[], { delimiter }: Header): Escaping {
-  if (!blocks.some((block) => block.includes('\\'))) return 'quotes';
+function findEscaping(blocks: readonly string[], delimiter: string, hasNull: boolean): Escaping {
   const has = (pattern: string): boolean => blocks.some((block) => new RegExp(pattern, 'm').test(block));
   const cell = `(?:^|[${delimiter}])`;
   const inQuotes = String.raw`${cell}"[^"\\\n]*(?:\\[^"][^"\\\n]*)*`;
   if (has(String.raw`${inQuotes}\\"[^"${delimiter}\r\n]`)) return 'both';
-  const hasNull = has(String.raw`${cell}\\N(?:$|[${delimiter}])`);
   const isNeeded = hasNull || (delimiter === '\t' && has(String.raw`\\[\\\t\n]`));
   const escape = new RegExp(String.raw`\\[\\Nbfnrtv0Z\n${delimiter}]`, 'g');
   const hasOthers = blocks.some((block) => block.replace(escape, '').includes('\\'));

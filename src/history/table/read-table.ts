@@ -3,9 +3,9 @@ import type { RecordSink, TableOptions } from '../format.ts';
 import { HistoryError } from '../history-error.ts';
 import { decodeText, rejectLongOperation } from '../lines.ts';
 import { outcomeFieldNamed, outcomeOfWord } from '../outcome-words.ts';
-import { CellReader, countIn } from './cells.ts';
-import { findEscaping, findHeader, type Header } from './layout.ts';
-import { type TableCell, RowSplitter } from './split-rows.ts';
+import { CellReader } from './cells.ts';
+import { findDialect, findHeader, type Header } from './layout.ts';
+import { RowSplitter, type TableCell } from './split-rows.ts';
 import { TableSurvey } from './survey.ts';
 
 /** A row of sums has none of these fields. */
@@ -52,9 +52,9 @@ function prepare(
 ): RowSplitter | undefined {
   const { names, delimiter } = header;
   const fields = names.map((name) => options.names?.fields?.get(name) ?? name);
-  const escaping = findEscaping(blocks, header);
+  const dialect = findDialect(blocks, header);
   const survey = new TableSurvey(names, fields, options);
-  const firstPass = new RowSplitter(header, escaping, (cells) => {
+  const firstPass = new RowSplitter(header, dialect, (cells) => {
     if (kindOfRow(cells, names, fields) === 'record') survey.add(cells);
   });
   blocks.forEach((block, i) => firstPass.take(block, isWhole && i === blocks.length - 1));
@@ -63,7 +63,7 @@ function prepare(
   const columns = names.map((name, i) => new CellReader(name, fields[i]!, survey.typeOf(i, isWhole), delimiter));
   const outcomes = fields.includes('type') ? 'none' : survey.outcomesInResults();
   const [f = '', value = '', result = ''] = ['f', 'value', 'result'].map((field) => names[fields.indexOf(field)]);
-  return new RowSplitter(header, escaping, (cells, line) => {
+  return new RowSplitter(header, dialect, (cells, line) => {
     const kind = kindOfRow(cells, names, fields);
     if (kind === 'remark') options.onRemark?.(line);
     if (kind !== 'record') return;
@@ -86,8 +86,9 @@ function kindOfRow(
   names: readonly string[],
   fields: readonly string[],
 ): 'record' | 'blank' | 'remark' {
-  // Most rows are decided by their first cell.
-  if (cells[0] && countIn(cells[0]) >= 0) return 'record';
+  // Most rows begin with a number or a date.
+  const initial = cells[0]?.[0] ?? '';
+  if (initial >= '0' && initial <= '9' && cells[0] !== names[0]) return 'record';
   if (cells.every((cell, i) => !cell || cell === names[i])) return 'blank';
   const first = cells.find(Boolean)!;
   if (cells.length === 1 && /^\(\d+ rows?\)$/.test(first)) return 'blank';

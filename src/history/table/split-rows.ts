@@ -1,7 +1,7 @@
 import Papa from 'papaparse';
 import { HistoryError, locate } from '../history-error.ts';
 import { rejectLongOperation } from '../lines.ts';
-import type { Escaping, Header } from './layout.ts';
+import type { Dialect, Header } from './layout.ts';
 
 /** A quoted cell is its exact text. A bare one is trimmed, and is null if it is empty or spells NULL. */
 export type TableCell = string | null;
@@ -13,15 +13,15 @@ export class RowSplitter {
   /** Whether the header's names are in quotes. Its writer then quotes every text, and not only where it must. */
   #quotesAllText = false;
   readonly #header: Header;
-  readonly #escaping: Escaping;
+  readonly #dialect: Dialect;
   readonly #visit: (cells: TableCell[], line: number) => void;
   #rowsToSkip: number;
   /** The beginning of a row whose quote is still open. */
   #pending = '';
 
-  constructor(header: Header, escaping: Escaping, visit: (cells: TableCell[], line: number) => void) {
+  constructor(header: Header, dialect: Dialect, visit: (cells: TableCell[], line: number) => void) {
     this.#header = header;
-    this.#escaping = escaping;
+    this.#dialect = dialect;
     this.#visit = visit;
     this.#rowsToSkip = header.rows;
   }
@@ -29,9 +29,9 @@ export class RowSplitter {
   /** @throws HistoryError for a stray quote */
   take(lines: string, isLast = false): void {
     const { delimiter, newline } = this.#header;
-    const text = this.#pending + (this.#escaping === 'quotes' ? lines : lines.replace(ESCAPED_SYNTAX, inHex));
+    const text = this.#pending + (this.#dialect.escaping === 'quotes' ? lines : lines.replace(ESCAPED_SYNTAX, inHex));
     // This mode ignores quotes. Despite its name, it is the slower one.
-    const fastMode = this.#escaping === 'backslashes';
+    const fastMode = this.#dialect.escaping === 'backslashes';
     const quotedText = fastMode || !text.includes('"') ? '' : text;
     let start = 0;
     const step = ({ data, errors, meta: { cursor } }: Papa.ParseStepResult<string[][]>): void => {
@@ -65,7 +65,8 @@ export class RowSplitter {
       if (isQuoted) at = text.indexOf(this.#header.delimiter, at + quotedLength(cell)) + 1;
       else at += cell.length + 1;
       const content = isQuoted ? cell : this.#bare(cell);
-      parsed[i] = this.#escaping === 'quotes' || content === null ? content : content.replace(ESCAPE, unescaped);
+      parsed[i] =
+        this.#dialect.escaping === 'quotes' || content === null ? content : content.replace(ESCAPE, unescaped);
     }
     return parsed;
   }
@@ -74,10 +75,11 @@ export class RowSplitter {
     // Most cells begin and end with a digit or a letter that rules out both padding and NULL.
     if (cell.length > 0 && isPlain(cell.charCodeAt(0)) && isPlain(cell.charCodeAt(cell.length - 1))) return cell;
     // A database pads no cell.
-    const text = this.#escaping === 'backslashes' ? cell.replace(/\r$/, '') : cell.trim();
-    const isNull = text === '' || text === 'null' || text === 'NULL' || text === '\\N';
+    const text = this.#dialect.escaping === 'backslashes' ? cell.replace(/\r$/, '') : cell.trim();
+    if (text === 'null' || text === '\\N') return null;
+    if (this.#dialect.hasEscapedNull) return text;
     // R writes NA.
-    return isNull || (this.#quotesAllText && text === 'NA') ? null : text;
+    return text === '' || text === 'NULL' || (this.#quotesAllText && text === 'NA') ? null : text;
   }
 }
 

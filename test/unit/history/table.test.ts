@@ -50,6 +50,7 @@ describe('quotes', () => {
 describe('backslashes', () => {
   test.each([
     ["PostgreSQL's text", 'f\tvalue', [String.raw`write	"a" \\ b\tc\nd `, 'read\t\\N'], ['"a" \\ b\tc\nd ', null]],
+    ['a null beside an empty text', 'f\tvalue', ['write\t', 'read\t\\N'], ['', null]],
     ["MySQL's text", 'f\tvalue', ['write\ta\\\tb\\\nc\\0'], ['a\tb\nc\0']],
     ["MySQL's quotes", 'f,value', [String.raw`"write","say \"hi\" \\"`, '"read",\\N'], ['say "hi" \\', null]],
     ['a path', 'f\tvalue', [String.raw`write	\\host\dir\new`], [String.raw`\\host\dir\new`]],
