@@ -134,6 +134,8 @@ export type {
   StalenessWorkloadOptions,
 } from '../workloads/catalogue/registers.ts';
 export type { Reentry } from '../checkers/leases/lease-spec.ts';
+export type { MonotonicOptions } from '../workloads/catalogue/monotonic.ts';
+export type { FinalReadOptions } from '../checkers/core/operations/final-reads.ts';
 export type { LeasedLockOptions } from '../workloads/catalogue/leased-lock.ts';
 export type { Hold, SemaphoreOptions } from '../workloads/catalogue/semaphore.ts';
 export type {
