@@ -137,14 +137,18 @@ export class ForeignRecords {
   }
 
   /**
-   * Converts only the time of a record, for the fast reader, which parses the other lines itself.
+   * Converts only the time and the type of a record, for the fast reader, which parses the other lines itself.
    *
    * @param isTimed whether an earlier line had a time
    */
-  withTime(record: unknown, isTimed: boolean): unknown {
+  withTimeAndType(record: unknown, isTimed: boolean): unknown {
     // The fast reader only handles times that count nanoseconds from the start.
     if (isTimed) this.#first ??= 0;
-    return isPlainObject(record) ? this.#timed(record) : record;
+    if (!isPlainObject(record)) return record;
+    if (isType(record['type'])) return this.#timed(record);
+    const typed = { ...record };
+    this.outcomes.read(typed);
+    return this.#timed(typed);
   }
 
   /**
@@ -314,7 +318,7 @@ function isCompleteCall(record: object): boolean {
   return 'call' in record && ('return' in record || !('type' in record));
 }
 
-function fieldNamesOf(record: object, { fields }: ForeignNames): ReadonlyMap<string, string> | undefined {
+export function fieldNamesOf(record: object, { fields }: ForeignNames): ReadonlyMap<string, string> | undefined {
   return fields ?? ('ClientId' in record && 'Call' in record ? PORCUPINE_FIELDS : undefined);
 }
 

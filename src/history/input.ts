@@ -264,7 +264,7 @@ export async function readInput(
       const convert: RecordSink = (record, line) => {
         if (!intake.renumber) accept(record, line);
         else if (isPlainObject(record) && isLogMessage(record, record, true)) remarks.push(line);
-        else accept(records.withTime(record, intake.sequence.isTimed), line);
+        else accept(records.withTimeAndType(record, intake.sequence.isTimed), line);
       };
       await lines.read(chunks, readerFor(lines), convert, options);
     }

@@ -2,6 +2,7 @@
 import type { CheckJob } from '../../actions/check/check.ts';
 import { checkGuarantees } from '../../checkers/core/claims/check-claim.ts';
 import { isPlainObject } from '../../history/canonical.ts';
+import { fieldNamesOf } from '../../history/foreign-records.ts';
 import { History } from '../../history/history.ts';
 import { type Fix, HistoryError, show } from '../../history/history-error.ts';
 import { firstRecords, FREE_FORMATS, inputOf, type OpenedSource, visitOperations } from '../../history/input.ts';
@@ -122,7 +123,8 @@ async function sampleOf(
 }
 
 function namesFor(records: readonly Fields[], { read, spec, claim }: CheckJob): Fix {
-  if (read.renumber === false) return { flags: {} };
+  // The names of Porcupine's records are known already.
+  if (read.renumber === false || fieldNamesOf(records[0] ?? {}, {}) !== undefined) return { flags: {} };
   return suggestNames(records, read.names ?? {}, spec?.operations ?? Object.keys(claim.operations ?? {}));
 }
 

@@ -119,9 +119,8 @@ test('detects concatenated logs, and sorts them on request', async () => {
     line(i * 100 + 90, 1, 'ok', 'read', i),
   ]);
   const content = [...writer, ...reader].flat().join('');
-  expect((await checkContent('h.jsonl', content, '--spec', 'register')).err).toContain(
-    'merge them by time with --sort',
-  );
+  const { code, out } = await checkContent('h.jsonl', content, '--spec', 'register');
+  expect([code, out]).toEqual([2, expect.stringContaining('To go by the times, add --sort')]);
   expect(await checkContent('h.jsonl', content, '--spec', 'register', '--sort')).toMatchObject({ code: 0 });
 });
 
