@@ -33,14 +33,20 @@ export async function checkLabelledOnline(
   const spec = labelled.spec === 'string-kv-append' ? 'key-value' : labelled.spec;
   const initial = spec === 'multi-register' ? { x: 0, y: 0 } : labelled.initial;
   const { verdict } = monitorAll(linearizable({ spec, initial }), history.operations, { window: 16, checkEvery: 100 });
-  return { found: verdict.verdict, expected: expectedVerdict(history, labelled.linearizable) };
+  return { found: verdict.verdict, expected: expectedVerdict(history, labelled.linearizable, false) };
 }
 
-/** Other checkers call a history linearizable even if nothing succeeded, or one kind of operation was always refused. */
-export function expectedVerdict({ invocations }: History, isLinearizable: boolean): VerdictKind {
+/**
+ * Other checkers call a history linearizable even if nothing succeeded, or one kind of operation was always refused.
+ *
+ * @param checksRefusals whether the check sees the whole history, and so finds that each `cas` was rightly refused
+ */
+export function expectedVerdict({ invocations }: History, isLinearizable: boolean, checksRefusals = true): VerdictKind {
   if (!isLinearizable) return 'violated';
   const kindsWith = (wanted: string) =>
     invocations.flatMap(({ invoke, outcome }) => (outcome === wanted ? invoke.f : []));
   const succeeded = new Set(kindsWith('ok'));
-  return succeeded.size > 0 && kindsWith('fail').every((f) => succeeded.has(f)) ? 'holds' : 'vacuous';
+  return succeeded.size > 0 && kindsWith('fail').every((f) => succeeded.has(f) || (checksRefusals && f === 'cas'))
+    ? 'holds'
+    : 'vacuous';
 }

@@ -163,7 +163,7 @@ describe('an invalid command line exits with 254 and one sentence', () => {
     [['check', 'h.jsonl', '--spec', 'set', '--map', 'ts'], 'invalid --map ts: expected FROM=TO, such as ts=time.'],
     [
       ['check', 'h.jsonl', '--isolation', 'serializable', '--workload', 'list-apend'],
-      'unknown workload "list-apend". Did you mean "list-append"? Available: register, cas-register, lin-kv, lock, leased-lock, set, broadcast, counter, g-counter, pn-counter, convergence, echo, unique-ids, monotonic, queue, stream, kafka, payments, limit, semaphore, list-append, rw-register, key-value, bank, long-fork, causal-reverse, g2, bounded-staleness, session-guarantees, read-your-writes, monotonic-reads, monotonic-writes, writes-follow-reads, health-check.',
+      'unknown workload "list-apend". Did you mean "list-append"? Available: register, cas-register, lin-kv, lock, leased-lock, set, broadcast, counter, g-counter, pn-counter, convergence, echo, unique-ids, monotonic, queue, stream, kafka, payments, limit, semaphore, list-append, rw-register, key-value, bank, long-fork, causal-reverse, sequential, g2, bounded-staleness, session-guarantees, read-your-writes, monotonic-reads, monotonic-writes, writes-follow-reads, health-check.',
     ],
     [
       ['check', 'h.jsonl', '--claim', 'dynamo', '--format', 'ednn'],

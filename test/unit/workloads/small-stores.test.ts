@@ -116,16 +116,18 @@ const stores = fc.record({
   writesLast: fc.boolean(),
 });
 
-test.each(Object.keys(VIEWS))('%s: no declaration turns a pass into a violation, or the reverse', (name) => {
+test.each(Object.keys(VIEWS))('%s: no declaration turns a pass into a violation, or the reverse', async (name) => {
   const declarations = fc.subarray(declarationsOf(name));
-  fc.assert(
+  await fc.assert(
     fc.property(stores, declarations, (store, names) => {
+      // Unmarked reads that a write follows are not the last ones, and this option waives the writes that only they cover.
+      fc.pre(!(store.writesLast && names.includes('allowUnreadWrites')));
       const declared = Object.fromEntries(names.map((option) => [option, true]));
       const verdicts = [true, false].flatMap((isMarked) =>
         [declared, {}].map((options) => verdictOnStore(name, store, isMarked, options)),
       );
       expect(verdicts).not.toEqual(expect.arrayContaining([H, V]));
     }),
-    { numRuns: 60 },
+    { numRuns: 100 },
   );
 });

@@ -129,7 +129,7 @@ function findUnwrittenResults(columns: Columns, write: string): readonly number[
     if (typeAt(columns, position) !== OK) continue;
     isVarying ||= value !== (first ??= value);
     const isEcho = value === valueIdAt(columns, counterpartOf(columns, position));
-    if (writers[value]! === 0) unwritten.push(position);
+    if (writers[value] === 0) unwritten.push(position);
     else if (!isEcho) written++;
     else if (writers[value] === 1) unwritten.push(position);
   }

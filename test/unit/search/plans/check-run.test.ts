@@ -106,6 +106,8 @@ describe('an item that is missing after a dequeue of unknown outcome', () => {
     [true, {}],
     [false, { singleRequests: false }],
   ])('passes with a note if sent is %s, with %j', (sent, options) => {
-    expect(notesAfter(sent, options)).toMatch(/"holds".*total-queue assumes no loss among 1 acknowledged item/s);
+    expect(notesAfter(sent, options)).toMatch(
+      /"holds".*total-queue assumes dequeues of unknown outcome took 1 missing item/s,
+    );
   });
 });
