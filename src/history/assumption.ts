@@ -41,8 +41,12 @@ export type ReaderAssumption = Declared | Guessed<OtherReading>;
  * ```ts
  * import { assume, verdictOf, withAssumptions } from 'capcheck';
  *
- * const unread = assume.unconfirmed('no read followed the last deposit', 'End the test with a read');
- * console.log(withAssumptions(verdictOf([], { deposits: 3 }), [unread]).verdict); // vacuous
+ * const verdict = withAssumptions(verdictOf([], { deposits: 3 }), [
+ *   assume.declared('the account was empty at first'),
+ *   assume.guessed('amounts are in cents', 'Record the unit of each amount', 'holds'),
+ *   assume.unconfirmed('no read followed the last deposit', 'End the test with a read'),
+ * ]);
+ * console.log(verdict.verdict); // vacuous
  * ```
  */
 export const assume = {

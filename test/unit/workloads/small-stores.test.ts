@@ -116,18 +116,20 @@ const stores = fc.record({
   writesLast: fc.boolean(),
 });
 
-test.each(Object.keys(VIEWS))('%s: no declaration turns a pass into a violation, or the reverse', async (name) => {
-  const declarations = fc.subarray(declarationsOf(name));
-  await fc.assert(
-    fc.property(stores, declarations, (store, names) => {
-      // Unmarked reads that a write follows are not the last ones, and this option waives the writes that only they cover.
-      fc.pre(!(store.writesLast && names.includes('allowUnreadWrites')));
-      const declared = Object.fromEntries(names.map((option) => [option, true]));
-      const verdicts = [true, false].flatMap((isMarked) =>
-        [declared, {}].map((options) => verdictOnStore(name, store, isMarked, options)),
-      );
-      expect(verdicts).not.toEqual(expect.arrayContaining([H, V]));
-    }),
-    { numRuns: 100 },
-  );
-});
+test.each(Object.keys(VIEWS))(
+  '%s: removing a declaration never turns a pass into a violation, or the reverse',
+  async (name) => {
+    const declarations = fc.subarray(declarationsOf(name));
+    await fc.assert(
+      fc.property(stores, declarations, fc.boolean(), (store, names, isMarked) => {
+        const declared = Object.fromEntries(names.map((option) => [option, true]));
+        const verdict = verdictOnStore(name, store, isMarked, declared);
+        const withLess = names.map((option) => verdictOnStore(name, store, isMarked, { ...declared, [option]: false }));
+        // Without the marks, the writes that only marked reads covered are unread, and this option lets them pass.
+        if (!names.includes('allowUnreadWrites')) withLess.push(verdictOnStore(name, store, false, declared));
+        for (const other of withLess) expect([verdict, other]).not.toEqual(expect.arrayContaining([H, V]));
+      }),
+      { numRuns: 100 },
+    );
+  },
+);
