@@ -61,13 +61,13 @@ export function findHeader(lines: string, theirs: readonly string[], isWhole: bo
  */
 type Escaping = 'quotes' | 'backslashes' | 'both';
 
-export interface Dialect {
+export interface TableDialect {
   readonly escaping: Escaping;
   /** Whether null is `\N`, so that an empty cell and `NULL` are texts. */
   readonly hasEscapedNull: boolean;
 }
 
-export function findDialect(blocks: readonly string[], { delimiter }: Header): Dialect {
+export function findDialect(blocks: readonly string[], { delimiter }: Header): TableDialect {
   if (!blocks.some((block) => block.includes('\\'))) return { escaping: 'quotes', hasEscapedNull: false };
   const escapedNull = new RegExp(String.raw`(?:^|[${delimiter}])\\N(?:$|[${delimiter}])`, 'm');
   const hasEscapedNull = blocks.some((block) => escapedNull.test(block));

@@ -1,7 +1,7 @@
 import Papa from 'papaparse';
 import { HistoryError, locate } from '../history-error.ts';
 import { rejectLongOperation } from '../lines.ts';
-import type { Dialect, Header } from './layout.ts';
+import type { TableDialect, Header } from './layout.ts';
 
 /** A quoted cell is its exact text. A bare one is trimmed, and is null if it is empty or spells NULL. */
 export type TableCell = string | null;
@@ -13,13 +13,13 @@ export class RowSplitter {
   /** Whether the header's names are in quotes. Its writer then quotes every text, and not only where it must. */
   #quotesAllText = false;
   readonly #header: Header;
-  readonly #dialect: Dialect;
+  readonly #dialect: TableDialect;
   readonly #visit: (cells: TableCell[], line: number) => void;
   #rowsToSkip: number;
   /** The beginning of a row whose quote is still open. */
   #pending = '';
 
-  constructor(header: Header, dialect: Dialect, visit: (cells: TableCell[], line: number) => void) {
+  constructor(header: Header, dialect: TableDialect, visit: (cells: TableCell[], line: number) => void) {
     this.#header = header;
     this.#dialect = dialect;
     this.#visit = visit;
