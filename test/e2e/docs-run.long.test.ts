@@ -41,7 +41,9 @@ const PROGRAMS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   'reference/linearizability': { 'registers.jsonl': sequence(['write', ['x', 1]], ['read', ['x', null], ['x', 1]]) },
   'reference/isolation': { 'transactions.jsonl': sequence(['txn', [['append', 'x', 1]]]) },
 
-  'reference/exactly-once': { 'payments.jsonl': sequence(['charge', charge], ['listCharges', null, [charge]]) },
+  'reference/exactly-once': {
+    'payments.jsonl': sequence(['charge', charge], ['charge', charge], ['listCharges', null, [charge]]),
+  },
   'reference/convergence': { 'documents.jsonl': documents },
   'reference/guarantees': {
     'registers.jsonl': sequence(['write', 1], ['read', null, 1]),

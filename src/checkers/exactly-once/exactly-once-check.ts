@@ -15,7 +15,7 @@ import { type Verdict, type Violated, withHints } from '../core/verdict.ts';
 import { compareEffects, type EffectCounts } from './compare-effects.ts';
 import type { Attempt, Effects, Sighting } from './effects.ts';
 import { access, type EffectSource, type ExactlyOnceOptions, type SightingSource } from './options.ts';
-import { hasRepeat, NO_REPEAT, REPEATED_REQUEST } from './repeats.ts';
+import { hasRepeat, reasonWithoutRepeat, REPEATED_REQUEST } from './repeats.ts';
 
 /** A comparison takes time linear in the retained state, so wait until this fraction of entries is new. */
 export const NEWS_PER_COMPARISON: number = 1 / 8;
@@ -33,6 +33,7 @@ export class ExactlyOnceCheck implements IncrementalCheck {
   readonly #options: ExactlyOnceOptions;
   readonly #kinds: Effects['kinds'];
   readonly #maxInDoubt: number;
+  readonly #noRepeat: string | undefined;
   readonly #complete: NonNullable<NonNullable<ExactlyOnceOptions['reads']>['complete']>;
   readonly #finals: FinalReads<Sighting['by']>;
   readonly #attempts: Attempt[] = [];
@@ -74,6 +75,7 @@ export class ExactlyOnceCheck implements IncrementalCheck {
     this.#options = options;
     this.#kinds = kinds;
     this.#maxInDoubt = maxInDoubt;
+    this.#noRepeat = reasonWithoutRepeat(options);
     this.#complete = options.reads?.complete ?? 'final';
     const lastReadsFinal = this.#complete === 'last' || options.lastReadsFinal;
     this.#finals = new FinalReads('completeness', { lastReadsFinal });
@@ -101,9 +103,9 @@ export class ExactlyOnceCheck implements IncrementalCheck {
 
   observe(entry: Operation): void {
     if (entry.process === 'nemesis') return this.#finals.observe(entry);
-    const { requests, reads, deliveries, requireRepeat } = this.#options;
+    const { requests, reads, deliveries } = this.#options;
     this.#names.add(entry.f);
-    if (requireRepeat === true && entry.f === REPEATED_REQUEST)
+    if (this.#noRepeat !== undefined && entry.f === REPEATED_REQUEST)
       this.#repeated.add(identityOf(access(requests.id, entry.value, entry, 'requests.id')));
     const isRead = this.#selects(reads, entry.f, true);
     if (isRead) this.#noteMarks(entry);
@@ -176,9 +178,9 @@ export class ExactlyOnceCheck implements IncrementalCheck {
   #whyUntested({ acknowledged, expected, retried }: EffectCounts): string | undefined {
     if (expected === 0 && acknowledged === 0) return 'no request was acknowledged';
     if (expected === 0) return `no acknowledged request had to be visible yet. ${ADVICE_ON_END}`;
-    if (this.#options.requireRepeat !== true) return undefined;
-    if (retried === 0 && this.#repeated.size === 0) return NO_REPEAT;
-    return hasRepeat(this.#followedAttempts(), this.#repeated) ? undefined : NO_REPEAT;
+    if (this.#noRepeat === undefined) return undefined;
+    if (retried === 0 && this.#repeated.size === 0) return this.#noRepeat;
+    return hasRepeat(this.#followedAttempts(), this.#repeated) ? undefined : this.#noRepeat;
   }
 
   /** The attempts whose effects a later read or a delivery could show. */

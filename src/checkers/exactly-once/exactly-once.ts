@@ -43,9 +43,6 @@ export function exactlyOnce(options: ExactlyOnceOptions): Guarantee {
   );
   const kinds = Object.fromEntries(anomalies.map(([kind]) => [kind, kind]));
   const maxInDoubt = deliveries?.maxInDoubt ?? (atLeastOnce ? 0 : 1);
-  // An id of its own is what lets a server recognize a repeat. A queue duplicates its deliveries without one.
-  const hasKeys = requests.id !== undefined && (reads !== undefined || deliveries?.observed === true);
-  const { requireRepeat = hasKeys && !atLeastOnce } = options;
   const inOrder = order === undefined ? '' : ` in ${order} order`;
   return {
     name: options.name ?? (atLeastOnce ? 'at-least-once' : 'exactly-once'),
@@ -61,7 +58,7 @@ export function exactlyOnce(options: ExactlyOnceOptions): Guarantee {
     anomalies: Object.fromEntries(anomalies),
     ...checkedOnline(
       `every request and delivery, since either can be repeated at any time, and ${order === undefined ? 'the latest read of each scope' : 'every read'}`,
-      () => new ExactlyOnceCheck({ ...options, requireRepeat }, kinds, maxInDoubt),
+      () => new ExactlyOnceCheck(options, kinds, maxInDoubt),
     ),
   };
 }

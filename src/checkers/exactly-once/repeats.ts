@@ -2,11 +2,22 @@
 import { identityOf } from '../../history/canonical.ts';
 import { endOf, startOf } from '../core/operations/precedence.ts';
 import type { Attempt } from './effects.ts';
+import type { ExactlyOnceOptions } from './options.ts';
 
 /** The `f` of an observation which says that a request was sent or received again. Its value is the request. */
 export const REPEATED_REQUEST = 'repeated-request';
 
-export const NO_REPEAT: string = `no request was repeated before its effects were read, so none could be seen twice. Retry some requests under the same key. If that happens within one operation, record the observation ${REPEATED_REQUEST} with the request as its value`;
+const NO_REPEAT: string = `no request was repeated before its effects were read, so none could be seen twice. Retry some requests under the same key. If that happens within one operation, record the observation ${REPEATED_REQUEST} with the request as its value`;
+
+/** Why a history without a repeat is vacuous. Undefined if the options don't require one. */
+export function reasonWithoutRepeat(options: ExactlyOnceOptions): string | undefined {
+  const { requests, reads, deliveries, atLeastOnce, requireRepeat } = options;
+  if (requireRepeat !== undefined) return requireRepeat ? NO_REPEAT : undefined;
+  // An id is what lets a server recognize a repeat. A queue duplicates its deliveries without being asked twice.
+  const hasKeys = requests.id !== undefined && (reads !== undefined || deliveries?.observed === true);
+  if (!hasKeys || atLeastOnce === true) return undefined;
+  return `${NO_REPEAT}. If the id is no idempotency key, set \`requireRepeat: false\``;
+}
 
 /**
  * Whether some request had a chance to take effect twice. A refused repeat counts, since refusing is one way to handle
