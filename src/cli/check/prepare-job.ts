@@ -5,11 +5,12 @@ import type { Spec } from '../../checkers/linearizability/spec.ts';
 import type { ProgressGuarantee } from '../../checkers/progress/check-progress.ts';
 import type { ProgressOptions } from '../../checkers/progress/fault-windows.ts';
 import { progressOf } from '../../checkers/progress/measure-progress.ts';
+import { assume, type ReaderAssumption } from '../../history/assumption.ts';
 import type { AssumedTimeUnit, TimeUnit } from '../../history/clock.ts';
+import { HistoryError } from '../../history/history-error.ts';
 import { SAMPLE_RECORDS } from '../../history/input.ts';
 import { OutcomeLog } from '../../history/outcome-log.ts';
 import { flagOf } from '../../history/text/plain-text.ts';
-import { UsageError } from '../../support/errors.ts';
 import { MICROS_PER_MILLI, NANOS_PER_MILLI } from '../../support/units.ts';
 import { parseName } from '../../support/unknown-name-error.ts';
 import { parseDuration } from '../options/arguments.ts';
@@ -23,6 +24,7 @@ const UNIT_NAMES: Readonly<Record<TimeUnit, string>> = {
   us: 'microseconds',
   ms: 'milliseconds',
   s: 'seconds',
+  d: 'days, as in a spreadsheet',
 };
 
 /** The flags that take a duration. A value without a unit is 0, or a number of versions. */
@@ -51,18 +53,24 @@ export async function prepareJob(
   if (input !== undefined && dependsOnUnit && options.timeUnit === undefined) input.minHeadLines = SAMPLE_RECORDS;
   const onAssumedTimeUnit = ({ unit, isConventional, isPlausible }: AssumedTimeUnit): void => {
     // Nanoseconds are only the last resort. If that guess were wrong, no duration would ever appear to be exceeded.
-    const isDoubtful = duration === 'ttl' ? unit === 'ns' && !isConventional : !isPlausible;
+    const isDoubtful = !isPlausible || (duration === 'ttl' && unit === 'ns' && !isConventional);
+    // Seconds are doubtful only if they may be serial dates.
+    const timeUnit = unit === 's' ? 'd' : 'ms';
     if (isDoubtful && duration !== undefined)
-      throw new UsageError(
-        `${file}: cannot infer the time unit, which ${flagOf(duration)} depends on; set --time-unit.`,
+      throw new HistoryError(
+        `cannot infer the time unit, which ${flagOf(duration)} depends on; set --time-unit.`,
+        { file },
+        { flags: { timeUnit }, condition: `times are in ${UNIT_NAMES[timeUnit]}` },
       );
     if (dependsOnUnit || !isConventional) assumed.add(`times are in ${UNIT_NAMES[unit]}; if not, set --time-unit`);
   };
+  const ofReader = new Map<string, ReaderAssumption>();
   const fields = new Set<string>();
   let outcomes = new OutcomeLog();
   const files = new Map<string, string>();
   const chosen = await chooseCheck(flags, async () => inferred?.catalog ?? load(), {
     onAssumedTimeUnit,
+    onAssumption: (assumption) => ofReader.set(assumption.text, assumption),
     onOtherField: (name) => fields.add(name),
     onIncomplete: (assumption) => assumed.add(assumption),
     onOutcomes: (read) => (outcomes = read),
@@ -82,7 +90,10 @@ export async function prepareJob(
     file,
     files,
     // With --claim, don't list unread fields, since a system's own guarantees may read any field.
-    assumed: () => [...assumed, ...(flags.claim === undefined ? describeAnnotations(fields, claim.guarantees) : [])],
+    assumed() {
+      const annotations = flags.claim === undefined ? describeAnnotations(fields, claim.guarantees) : [];
+      return [...[...assumed, ...annotations].map(assume.declared), ...ofReader.values()];
+    },
     progress: () => progressOf(outcomes, counted),
     outcomes: () => outcomes,
     progressGuarantees: await progressGuarantees(options, counted, claim.guarantees.length === 0),

@@ -35,6 +35,7 @@ export const CHECK_OPTIONS = {
     '--ignore-errors',
     'with --spec: never treat errors as observations, not even the standard errors',
   ),
+  ignoreResults: toggle('--ignore-results', 'with --spec: the results of writes are not previous values'),
   only: repeated(text('--only <f>', 'with --spec or --workload: check only operations with this name (repeatable)')),
   memory: value(
     '--memory <mib>',
@@ -65,11 +66,19 @@ export const CHECK_OPTIONS = {
     '--allow-stale-final-reads',
     'with --isolation: reads that are marked final? may be as stale as the level allows',
   ),
+  lastReadsFinal: toggle(
+    '--last-reads-final',
+    'with workloads whose reads may lag: no read is marked final?, but the store had caught up before the last read of each replica',
+  ),
+  allowUnreadWrites: toggle(
+    '--allow-unread-writes',
+    'with workloads that look for lost writes: pass although no read could have shown some acknowledged writes',
+  ),
   assume: repeated(
     text(
       '--assume <what>',
       "with --isolation: comma-separated sources of version order: timestamps (the store's, for both workloads); " +
-        'for rw-register also initial-state, writes-follow-reads (wfr), sequential-keys, linearizable-keys',
+        'for rw-register also initial-state, writes-follow-reads (wfr), sequential-keys, linearizable-keys; with --workload monotonic: timestamps',
     ),
   ),
   maxStaleness: value(
@@ -97,10 +106,14 @@ export const CHECK_OPTIONS = {
     '--keys-per-account',
     'with --workload payments: an idempotency key is unique only within its account',
   ),
+  oneChargePerOrder: toggle(
+    '--one-charge-per-order',
+    'with --workload payments: no order is paid in equal instalments',
+  ),
   ignoreField: repeated(
     text(
       '--ignore-field <name>',
-      'with --workload payments: a field that may differ between requests, replies and lists, such as a trace id (repeatable)',
+      'a column or field that means nothing; with --workload payments, one that may differ between requests, replies and lists, such as a trace id (repeatable)',
     ),
   ),
   unordered: toggle('--unordered', 'with --workload convergence: lists are sets, so their order does not matter'),
@@ -116,8 +129,8 @@ export const CHECK_OPTIONS = {
   ),
   tolerance: value(
     '--tolerance <time>',
-    'with --workload semaphore: how long a holder may keep running after it loses its permit (default: 300ms)',
-    parseDuration,
+    'with --workload semaphore: how long a holder may keep running after it loses its permit (default: 300ms after a fault; before one, any overlap is unknown)',
+    (flag, given) => (given === '0' ? 0 : parseDuration(flag, given)),
   ),
   ttl: value(
     '--ttl <time>',
@@ -172,9 +185,14 @@ export const CHECK_OPTIONS = {
   dot: text('--dot <file>', 'with --isolation: write the most significant cycle as a Graphviz graph'),
   claim: text('--claim <system>', 'check every guarantee that a system claims, on a history from one of its runs'),
   format: text('--format <name>', `one of ${FORMATS.join(', ')} (default: detected from the content)`),
+  encoding: text('--encoding <name>', 'the encoding of the file, such as windows-1252 or utf-16le (default: utf-8)'),
+  dateOrder: text(
+    '--date-order <order>',
+    'dmy or mdy, for dates such as 03/05/2024 (default: the only order that fits)',
+  ),
   timeUnit: text(
     '--time-unit <unit>',
-    `unit of numeric timestamps: ${TIME_UNITS.join(', ')} (default: inferred from the first timestamps)`,
+    `unit of numeric timestamps: ${TIME_UNITS.join(', ')}, where d is for the serial dates of spreadsheets (default: inferred from the first timestamps)`,
   ),
   map: repeated(
     text(
@@ -194,6 +212,7 @@ export const CHECK_OPTIONS = {
     'reject the file, instead of renumbering it, if its indices have gaps or a client continues after an info result',
   ),
   sort: toggle('--sort', 'sort the operations by time; use this for concatenated logs'),
+  fileOrder: toggle('--file-order', 'the operations happened in the order of the file, whatever their times say'),
   follow: toggle(
     '--follow',
     'check a file as it grows, until the first violation, Ctrl-C, --pid or --idle-timeout (see docs/how-to/online.md)',

@@ -9,6 +9,7 @@ import { checkConvergence, convergence, type ConvergenceOptions } from '../../ch
 import { describeDifference } from '../../checkers/convergence/copies.ts';
 import { checkTraces } from '../../checkers/convergence/traces.ts';
 import { TIMESTAMPS } from '../../checkers/convergence/write-order.ts';
+import { withAssumptions } from '../../checkers/core/assumptions.ts';
 import type { Guarantee } from '../../checkers/core/guarantee.ts';
 import {
   entry,
@@ -19,11 +20,13 @@ import {
   wholeValue,
   withTransactions,
 } from '../../checkers/core/operations/accesses.ts';
+import { FINAL_READ_RULES, type FinalReadOptions } from '../../checkers/core/operations/final-reads.ts';
 import { isEmpty } from '../../checkers/core/operations/signatures.ts';
 import { validated } from '../../checkers/core/operations/validated.ts';
 import { microsOf } from '../../checkers/core/operations/values.ts';
 import { required, withSecondary } from '../../checkers/core/untested.ts';
-import { type Verdict, withAssumptions, withHints } from '../../checkers/core/verdict.ts';
+import { type Verdict, withHints } from '../../checkers/core/verdict.ts';
+import { assume } from '../../history/assumption.ts';
 import { canonicalText, compareCanonically, identityOf, isPlainObject } from '../../history/canonical.ts';
 import type { History } from '../../history/history.ts';
 import { HistoryError, show } from '../../history/history-error.ts';
@@ -34,7 +37,7 @@ import type { Workload } from '../workload.ts';
 
 export interface ConvergentOptions<Rule = ConflictRule | 'unknown'> extends Pick<
   ConvergedValuesOptions,
-  'clockErrorMicros' | 'timestamps' | 'initial' | 'allowResurrection'
+  'clockErrorMicros' | 'timestamps' | 'initial' | 'allowResurrection' | keyof FinalReadOptions
 > {
   /**
    * The store's rule for conflicts, as in {@link convergedValues}, or `unknown` to check only that replicas agree.
@@ -87,14 +90,20 @@ export function convergent<const Rule extends ConflictRule | 'unknown' = 'unknow
     allowResurrection: is.boolean,
     unordered: is.boolean,
     settleMicros: is.nonNegative,
+    ...FINAL_READ_RULES,
   });
-  const { conflicts, settleMicros } = options;
+  const { conflicts, settleMicros, lastReadsFinal, allowUnreadWrites } = options;
   const isSet = SET_RULES.some((rule) => rule === conflicts);
   const isCache = conflicts === 'cache';
   const { unordered = isSet || conflicts === 'siblings' } = options;
   // A set has no order, but a replica that repeats an element differs from one that doesn't.
   const normalize = options.unordered === true ? withSets : withoutOrder;
-  const settings = { ...(settleMicros !== undefined && { settleMicros }), ...(unordered && { normalize }) };
+  const settings = {
+    lastReadsFinal,
+    allowUnreadWrites,
+    ...(settleMicros !== undefined && { settleMicros }),
+    ...(unordered && { normalize }),
+  };
   const agreement = {
     ...convergence(settings),
     check(history: History) {
@@ -217,7 +226,7 @@ function checkAgreement(history: History, settings: ConvergenceOptions, isCache:
   const others = updates.filter((f) => f !== 'write');
   return withAssumptions(
     withHints(verdict, hints),
-    others.length === 0 ? [] : [`these operations are updates: ${others.join(', ')}`],
+    others.length === 0 ? [] : [assume.declared(`these operations are updates: ${others.join(', ')}`)],
   );
 }
 
@@ -237,10 +246,11 @@ function valueGuarantees({ conflicts: stated, unordered, ...options }: Convergen
   if ((rule === undefined || rule === 'unknown') && unused !== undefined)
     throw new TypeError(`"${unused[0]}" needs a rule for conflicts: use --conflicts (\`conflicts\`)`);
   if (rule === 'unknown') return [];
-  const under = (conflicts: ConflictRule, operations?: KeyOperations): Guarantee => {
+  const under = (conflicts: ConflictRule, operations?: KeyOperations, declared?: FinalReadOptions): Guarantee => {
     const isRegister = conflicts === 'last-writer-wins' || conflicts === 'cache';
     return convergedValues({
       ...options,
+      ...declared,
       conflicts,
       ...(operations && { operations }),
       ...(unordered && isRegister && { normalize: withSets }),
@@ -250,8 +260,10 @@ function valueGuarantees({ conflicts: stated, unordered, ...options }: Convergen
     if (rule !== undefined && rule !== 'unknown') return under(rule, operationsUnder(rule, history)).check(history);
     const { conflicts, isFitting } = history.view(impliedRule) ?? {};
     if (conflicts !== undefined) {
-      const judge = (one: ConflictRule): Verdict => under(one, operationsUnder(one, history)).check(history);
-      const verdict = judge(conflicts);
+      const verdict = under(conflicts, operationsUnder(conflicts, history)).check(history);
+      // Whether a rule fits the values doesn't depend on whether the last reads are known to be final.
+      const judge = (one: ConflictRule): Verdict =>
+        under(one, operationsUnder(one, history), { lastReadsFinal: true }).check(history);
       // Nobody has said which update wins a race, so neither may lose one.
       for (const stricter of verdict.verdict === 'holds' && SET_RULES.includes(conflicts) ? RACE_RULES : []) {
         const other = judge(stricter);
@@ -259,15 +271,22 @@ function valueGuarantees({ conflicts: stated, unordered, ...options }: Convergen
         const reason = `Under ${stricter}: ${other.anomalies[0].message} State the store's rule with --conflicts (\`conflicts\`): ${SET_RULES.join(', ')}`;
         return { verdict: 'unknown', exercised: verdict.exercised, reason };
       }
-      const guess = `the rule for conflicts is ${conflicts}. State another with --conflicts (\`conflicts\`), or "unknown" if the updates mean something else`;
-      if (isFitting || verdict.verdict !== 'violated') return withAssumptions(verdict, [guess]);
+      const implied = `the rule for conflicts is ${conflicts}. State another with --conflicts (\`conflicts\`), or "unknown" if the updates mean something else`;
+      if (isFitting || judge(conflicts).verdict !== 'violated')
+        return withAssumptions(verdict, [assume.declared(implied)]);
     }
     const { transactions, updates } = history.view(classify);
     const operations = withTransactions(
       { reads: wholeValues(READS), writes: wholeValues(updates) },
       { names: transactions },
     );
-    return checkTraces(history, { operations, settleMicros, storing: [...OVERWRITES, ...INSERTIONS], advice: NO_RULE });
+    return checkTraces(history, {
+      ...options,
+      operations,
+      settleMicros,
+      storing: [...OVERWRITES, ...INSERTIONS],
+      advice: NO_RULE,
+    });
   }
   const promise =
     "Reads return only written values, and after recovery, each key has a value that its updates explain under the store's rule for conflicts.";

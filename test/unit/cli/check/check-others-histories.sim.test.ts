@@ -62,7 +62,7 @@ test.each<readonly [file: string, flags: string, verdict: string, kind: string |
   ['queue-drain-lost-item.edn', '--spec fifo-queue', 'violated', 'empty-read'],
   ['queue-drain-lost-item.edn', '--workload total-queue', 'violated', 'lost'],
   ['gossip-broadcast.edn', '--workload set-full', 'holds', undefined],
-  ['set-lacks-an-item.jsonl', '--workload set-full', 'violated', 'lost'],
+  ['set-lacks-an-item.jsonl', '--workload set-full --last-reads-final', 'violated', 'lost'],
 ])('%s %s: %s', async (file, flags, verdict, kind) => {
   const reported = await checkFile(fixture(file), ...flags.split(' '));
   expect(reported.verdict).toBe(verdict);
@@ -119,9 +119,8 @@ test('detects concatenated logs, and sorts them on request', async () => {
     line(i * 100 + 90, 1, 'ok', 'read', i),
   ]);
   const content = [...writer, ...reader].flat().join('');
-  expect((await checkContent('h.jsonl', content, '--spec', 'register')).err).toContain(
-    'merge them by time with --sort',
-  );
+  const { code, out } = await checkContent('h.jsonl', content, '--spec', 'register');
+  expect([code, out]).toEqual([2, expect.stringContaining('To go by the times, add --sort')]);
   expect(await checkContent('h.jsonl', content, '--spec', 'register', '--sort')).toMatchObject({ code: 0 });
 });
 
