@@ -2,11 +2,12 @@ import { identityOf } from '../../history/canonical.ts';
 import { History, type Invocation } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.generated.ts';
 import { cite, type Sentence, sentence, sentenceOf } from '../../history/text/sentence.ts';
+import { withAssumptions } from './assumptions.ts';
 import { addCounts } from './counts.ts';
 import type { Guarantee } from './guarantee.ts';
 import { ifViolated, type IncrementalCheck } from './online/incremental-check.ts';
-import { hasFinalMarks } from './operations/final-reads.ts';
-import { type Anomaly, overallVerdict, type Unknown, type Vacuous, type Verdict, type Violated } from './verdict.ts';
+import { hasFinalMarks, startsFinalPhase } from './operations/final-reads.ts';
+import { type Anomaly, type Assumption, overallVerdict, type Unknown, type Verdict, type Violated } from './verdict.ts';
 
 interface KeyResult {
   readonly key: unknown;
@@ -41,6 +42,7 @@ class KeyedCheck implements IncrementalCheck {
   #activeBefore = new Set<KeyCheck>();
   #latest: KeyCheck | undefined;
   #isMarked = false;
+  #finalPhase: Operation | undefined;
 
   constructor(start: () => IncrementalCheck) {
     this.#start = start;
@@ -58,6 +60,10 @@ class KeyedCheck implements IncrementalCheck {
       this.#unchecked.add(keyed);
       this.#active.add(keyed);
     };
+  }
+
+  observe(entry: Operation): void {
+    if (startsFinalPhase(entry)) this.#finalPhase ??= entry;
   }
 
   violation(isThorough: boolean): Violated | undefined {
@@ -83,6 +89,7 @@ class KeyedCheck implements IncrementalCheck {
 
   end(): Verdict {
     if (this.#checks.size === 0) return this.#start().end();
+    for (const { check } of this.#checks.values()) if (this.#finalPhase) check.observe?.(this.#finalPhase);
     return merge([...this.#checks.values()].map(({ key, check }) => ({ key, verdict: check.end(this.#isMarked) })));
   }
 }
@@ -98,14 +105,19 @@ function checkEachKey(history: History, check: Guarantee['check']): Verdict {
 
 function merge(results: readonly KeyResult[]): Verdict {
   if (results.length === 1 && results[0]!.key === undefined) return results[0]!.verdict;
-  const exercised = addCounts<string>([{ keys: results.length }, ...results.map(({ verdict }) => verdict.exercised)]);
+  return withAssumptions(mergeFindings(results), assumptionsOf(results));
+}
+
+function mergeFindings(results: readonly KeyResult[]): Verdict {
+  const untestedKeys = results.filter(({ verdict }) => verdict.verdict === 'vacuous').length;
+  const keys = { keys: results.length, ...(untestedKeys > 0 && { untestedKeys }) };
+  const exercised = addCounts<string>([keys, ...results.map(({ verdict }) => verdict.exercised)]);
   const kind = overallVerdict(results.map(({ verdict }) => verdict.verdict));
-  if (kind === 'unknown' || kind === 'vacuous') return { verdict: kind, exercised, reason: reasonFor(kind, results) };
-  const assumed = assumptionsOf(results);
+  if (kind === 'unknown' || kind === 'vacuous') return { verdict: kind, exercised, ...reasonFor(kind, results) };
   const warnings = results.flatMap(({ key, verdict }) =>
     'reason' in verdict ? [] : (verdict.warnings ?? []).map((warning) => onKey(key, warning)),
   );
-  const common = { exercised, ...(assumed.length > 0 && { assumed }), ...(warnings.length > 0 && { warnings }) };
+  const common = { exercised, ...(warnings.length > 0 && { warnings }) };
   if (kind === 'holds') return { verdict: kind, ...common };
   const all = results.flatMap(({ key, verdict }) =>
     verdict.verdict === 'violated' ? verdict.anomalies.map((one): Anomaly => ({ ...one, ...onKey(key, one) })) : [],
@@ -132,19 +144,24 @@ function citeKeys(results: readonly KeyResult[]): string {
   return `${results.length === 1 ? 'key' : 'keys'} ${keys.message}`;
 }
 
-function reasonFor(kind: 'unknown' | 'vacuous', results: readonly KeyResult[]): string {
+function reasonFor(kind: 'unknown' | 'vacuous', results: readonly KeyResult[]): Pick<Unknown, 'reason' | 'suspected'> {
   const first = results.find(({ verdict }) => verdict.verdict === kind)!;
-  return `${citeKeys([first])}: ${(first.verdict as Unknown | Vacuous).reason}`;
+  const { reason, suspected } = first.verdict as Unknown;
+  if (suspected === undefined) return { reason: `${citeKeys([first])}: ${reason}` };
+  const keyed = { ...suspected, ...onKey(first.key, suspected) };
+  return { reason: keyed.message + reason.slice(suspected.message.length), suspected: keyed };
 }
 
-/** Lists each assumption once, with the keys that it applies to. An untested key counts as an assumption too. */
-function assumptionsOf(results: readonly KeyResult[]): readonly string[] {
+/** Lists each assumption once, with the keys that it applies to. A key's verdict has settled its guesses already. */
+function assumptionsOf(results: readonly KeyResult[]): readonly Assumption[] {
   const all = results.flatMap((result) => {
-    const { verdict } = result;
-    const texts = 'reason' in verdict ? [`not checked because ${verdict.reason}`] : (verdict.assumed ?? []);
-    return texts.map((text) => ({ ...result, text }));
+    const assumed: readonly Assumption[] = 'assumed' in result.verdict ? result.verdict.assumed : [];
+    return assumed.filter(({ kind }) => kind !== 'guessed').map((assumption) => ({ ...result, assumption }));
   });
-  return [...Map.groupBy(all, ({ text }) => text)].map(([text, alike]) => `${citeKeys(alike)}: ${text}`);
+  return [...Map.groupBy(all, ({ assumption }) => assumption.text)].map(([text, alike]) => ({
+    ...alike[0]!.assumption,
+    text: `${citeKeys(alike)}: ${text}`,
+  }));
 }
 
 /** The anomalies of one kind on all keys. Within a key, each `count` is already the total. */
@@ -170,6 +187,7 @@ function groupByKey({ operations, pairs, invocations }: History): readonly KeyOp
   // Check marks across all keys, or a key with no final read would look like an unmarked history.
   const isMarked = hasFinalMarks(invocations);
   operations.forEach((entry, position) => {
+    if (startsFinalPhase(entry)) for (const group of groups.values()) group.operations.push(entry);
     if (typeof entry.process === 'string') return;
     const operation = isMarked && entry.type === 'invoke' ? { 'final?': false, ...entry } : entry;
     const { key } = operation.type === 'invoke' ? operation : operations[pairs[position]!]!;

@@ -30,7 +30,14 @@ type Case = readonly [name: string, operations: readonly string[], expected: str
 
 function testVerdicts(topic: string, cases: readonly Case[], options?: PaymentsOptions): void {
   test.each(cases)(`${topic}: %s`, (_, operations, expected) => {
-    expect(summaryOf(verdictsOn(payments(options), [RETRIED, ...operations].join('; ')))).toBe(expected);
+    expect(
+      summaryOf(
+        verdictsOn(
+          payments({ lastReadsFinal: true, oneChargePerOrder: true, ...options }),
+          [RETRIED, ...operations].join('; '),
+        ),
+      ),
+    ).toBe(expected);
   });
 }
 
@@ -151,8 +158,8 @@ test('an ignored field that no payment has is refused in a log, and leaves a sea
 test('the verdict names the fields that it could not compare', () => {
   const text = [RETRIED, charge({ currency: 'jpy' }), list(OTHER, { id: 1, ccy: 'usd' })].join('; ');
   expect(verdictsOn(payments(), text)[0]).toHaveProperty('assumed', [
-    'each charge has the requested currency, which no list shows',
-    'a listed charge may have any ccy, which no request has',
+    { kind: 'declared', text: 'each charge has the requested currency, which no list shows' },
+    { kind: 'declared', text: 'a listed charge may have any ccy, which no request has' },
   ]);
 });
 
@@ -259,7 +266,7 @@ test.each([
   ['a timeout is retried', [timedOut(), charge(), list({})], 'holds'],
   ['the repeat is refused', [charge(), charge({}, 'fail already charged'), list({})], 'holds'],
   ['the only reply is a replay', [charge({}, row({ replayed: true })), list({})], 'holds'],
-  ['a charge is lost without any repeat', [charge(), list()], 'violated'],
+  ['a charge is lost without any repeat', [charge(), `${list()} final`], 'violated'],
 ])('repeats: %s', (_, operations, expected) => {
   expect(searchOf(script(operations.join('; ')))).toBe(expected);
 });
@@ -306,6 +313,9 @@ test('an ignored field may differ, and the verdict says so', () => {
   const text = [charge({ trace: 1 }), charge({ trace: 2 }), list({ trace: 3 })].join('; ');
   expect(summaryOf(verdictsOn(payments(), text))).toBe('altered mismatch-accepted');
   const verdicts = verdictsOn(payments({ ignoreFields: ['trace'] }), text);
-  expect(verdicts).toMatchObject([{ assumed: ['differences in trace do not matter'] }, { verdict: 'holds' }]);
+  expect(verdicts).toMatchObject([
+    { assumed: [{ kind: 'declared', text: 'differences in trace do not matter' }] },
+    { verdict: 'holds' },
+  ]);
   expect(() => payments({ ignoreFields: ['amount'] })).toThrow('cannot be ignored');
 });
