@@ -51,20 +51,38 @@ export function totalAvailabilityWhere(promise: string, mustAnswer: Duty): Guara
   return { ...TOTAL_AVAILABILITY, promise, ...availabilityOf(['read', 'write'], mustAnswer) };
 }
 
+/** Why a request is not owed an answer, as the name of a counter. */
+type ExcuseOf = (history: History, request: Invocation) => string | undefined;
+
+/** Like `TOTAL_AVAILABILITY`, for clients that use only their homes. `excuseOf` alone decides what is owed. */
+export function totalAvailabilityUnless(promise: string, excuseOf: ExcuseOf): Guarantee {
+  const mustAnswer: Duty = (history, request, server) => {
+    const cluster = Cluster.of(history)!;
+    return server === cluster.homeOf(cluster.clientOf(request)) && excuseOf(history, request) === undefined;
+  };
+  return { ...TOTAL_AVAILABILITY, promise, ...availabilityOf(['read', 'write'], mustAnswer, excuseOf) };
+}
+
 function availabilityOf(
   accesses: readonly string[],
   mustAnswer: Duty = () => true,
+  excuseOf?: ExcuseOf,
 ): Required<Pick<Guarantee, 'check' | 'choice'>> {
   const covers: Covers = ({ access, requires }) => requires === 'any-server' && accesses.includes(access);
   return {
-    check: (history) => checkAvailability(history, covers, mustAnswer),
+    check: (history) => checkAvailability(history, covers, mustAnswer, excuseOf),
     choice: { cap: 'AP', counter: 'duringPartitions', situation: 'during partitions', outcome: 'all answered', covers },
   };
 }
 
 type Covers = (declared: OperationClass) => boolean;
 
-function checkAvailability(history: History, covers: Covers, mustAnswer: Duty): Verdict {
+function checkAvailability(
+  history: History,
+  covers: Covers,
+  mustAnswer: Duty,
+  excuseOf: ExcuseOf | undefined,
+): Verdict {
   const covered = history.invocations.filter((invocation) => covers(classOf(history, invocation)));
   const requests = covered.filter((request) => request.outcome !== 'fail' || !isAnswered(history, request));
   const cluster = Cluster.of(history);
@@ -76,7 +94,10 @@ function checkAvailability(history: History, covers: Covers, mustAnswer: Duty): 
       mustAnswer(history, request, server);
   // Writes also need a working disk: a server with a stalled disk is right not to acknowledge them.
   const isWrite = (request: Invocation): boolean => classOf(history, request).access === 'write';
-  const isDue = (request: Invocation): boolean => cluster.canReachAnyone(request, isWrite(request), dutyTo(request));
+  const isDue = (request: Invocation): boolean =>
+    excuseOf === undefined
+      ? cluster.canReachAnyone(request, isWrite(request), dutyTo(request))
+      : excuseOf(history, request) === undefined;
   const reachable = withoutInterrupted(history, requests.filter(isDue));
   const answered = covered.filter((request) => isAnswered(history, request));
   const late = answered.flatMap((request): readonly Anomaly[] => {
@@ -95,9 +116,12 @@ function checkAvailability(history: History, covers: Covers, mustAnswer: Duty): 
   const outnumbered = answered.filter(
     (request) => cluster.isOutnumbered(cluster.clientOf(request), cluster.statesDuring(request)) && isDue(request),
   );
+  const excused: Record<string, number> = { excused: requests.length - reachable.length };
+  for (const reason of requests.flatMap((request) => excuseOf?.(history, request) ?? []))
+    excused[reason] = (excused[reason] ?? 0) + 1;
   return verdictOf(
     [...reachable.filter(({ outcome }) => outcome !== 'ok').map(describeRefusal), ...late],
-    { operations: reachable.length, duringPartitions, whileServersDown, excused: requests.length - reachable.length },
+    { operations: reachable.length, duringPartitions, whileServersDown, ...excused },
     whyOnlyRejected(history, outnumbered) ??
       whyNoFailover(history) ??
       (duringPartitions + whileServersDown === 0 ? 'no request overlapped a partition or a server outage' : undefined),

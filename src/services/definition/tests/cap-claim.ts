@@ -1,20 +1,13 @@
 // The guarantees that a test's `cap` implies. They are those of a model, adapted to clients that never retry.
 import { isAnswered } from '../../../checkers/availability/answers.ts';
 import { dependenciesSuffice, majorityServes } from '../../../checkers/availability/majority-serves.ts';
-import { isDisqualifying } from '../../../checkers/availability/stable-periods.ts';
-import { totalAvailabilityWhere } from '../../../checkers/availability/total-availability.ts';
 import { type CapClaim, hasFailover, withCapGuarantees } from '../../../checkers/core/claims/cap-guarantees.ts';
-import { Cluster } from '../../../checkers/core/cluster/cluster.ts';
-import { disruptionsBetween, disruptionsDuring, readFaultSpans } from '../../../checkers/core/cluster/fault-spans.ts';
-import { isStopping } from '../../../checkers/core/cluster/fault-states.ts';
+import { readFaultSpans } from '../../../checkers/core/cluster/fault-spans.ts';
 import type { Guarantee } from '../../../checkers/core/guarantee.ts';
-import { isMarkedFinal } from '../../../checkers/core/operations/final-reads.ts';
-import { vacuousIf } from '../../../checkers/core/untested.ts';
 import { withHints } from '../../../checkers/core/verdict.ts';
-import { hasEffect, isThreadStall } from '../../../history/fault-effects.ts';
-import type { History, Invocation } from '../../../history/history.ts';
 import { ModuleError } from '../../../support/errors.ts';
-import { MICROS_PER_MILLI, NANOS_PER_MILLI } from '../../../support/units.ts';
+import { MICROS_PER_MILLI } from '../../../support/units.ts';
+import { availableAtHome } from './available-at-home.ts';
 import { failoverMillisOf } from './cap-options.ts';
 import type { ResolvedTest } from './test.ts';
 
@@ -54,43 +47,11 @@ export function capGuaranteesOf(test: ResolvedTest, listed: readonly Guarantee[]
     limitations: test.limitations ?? [],
     hasHiddenLeaders: true,
   };
-  const adapted = [majorityServes(options), dependenciesSuffice(options), availableAtHome(failoverMillis)].map(
-    doubtingRefusals,
-  );
+  const adapted = [majorityServes(options), dependenciesSuffice(options), availableAtHome(test)].map(doubtingRefusals);
   return all.slice(listed.length).map(({ isDerived: _, ...derived }) => {
     const { check, notes, promise, choice } = adapted.find(({ name }) => name === derived.name) ?? derived;
     const worded = { ...choice!, situation: derived.choice!.situation };
     return { ...derived, check, promise, choice: worded, ...(notes && { notes }) };
-  });
-}
-
-/**
- * `total-availability` for a client that has only its home, and sends each request once. The home owes an answer unless
- * it is still restarting, or some fault could have broken the request itself.
- */
-function availableAtHome(restartMillis: number): Guarantee {
-  const mustAnswer = (history: History, request: Invocation, server: number): boolean => {
-    const cluster = Cluster.of(history)!;
-    const home = cluster.topology.homes[cluster.clientOf(request)]!;
-    if (cluster.topology.servers[server]!.name !== home || isMarkedFinal(request)) return false;
-    const earlier = disruptionsBetween(history, -Infinity, request.completion?.time ?? Infinity);
-    return (
-      earlier.length > 0 &&
-      !earlier.some((fault) => isDisqualifying(fault) && fault.targets?.includes(home)) &&
-      disruptionsDuring(history, request, restartMillis * NANOS_PER_MILLI).every(
-        (fault) =>
-          hasEffect(fault, 'cut') ||
-          ((isStopping(fault) || isThreadStall(fault)) && fault.targets?.includes(home) === false),
-      )
-    );
-  };
-  const promise = 'Every running server answers its clients, even while other servers are down or unreachable.';
-  return vacuousIf(totalAvailabilityWhere(promise, mustAnswer), (history) => {
-    const cluster = Cluster.of(history);
-    const isTelling = (request: Invocation): boolean =>
-      cluster!.isCutOff(cluster!.clientOf(request), cluster!.statesDuring(request)) &&
-      cluster!.topology.servers.some((_, server) => mustAnswer(history, request, server));
-    return cluster && history.invocations.some(isTelling) ? undefined : 'no request was sent on a minority side';
   });
 }
 

@@ -12,7 +12,8 @@ const CLOCK_OFFSET_MICROS = 5_000;
 
 /** Whether a test consists of copies of a program, and leaves the choice and the timing of its faults to us. */
 export function hasDeepSearch(test: Test): boolean {
-  const nodes = Object.values(test.nodes);
+  // A fake, such as a payment provider, holds none of the servers' state.
+  const nodes = Object.values(test.nodes).filter((node) => node.isStore === true || !isDependency(node));
   const isTimed = (test.faultMillis ?? test.maelstrom?.nemesisInterval) !== undefined;
   if (!test.hasDefaultFaults || isTimed || test.faultLimits?.overlap === false || isAtomic(test)) return false;
   if (!hasPrograms(test) && nodes.some((node) => isDependency(node) || isSupervised(node))) return false;

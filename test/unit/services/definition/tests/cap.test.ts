@@ -108,7 +108,7 @@ test('a client may use only its home', () => {
 describe('verdicts', () => {
   /** An addition by a client of n1, n2 or n3 (0, 1 or 2). Times are in seconds. */
   type Add = readonly [client: number, from: number, to: number, completion?: object];
-  type Fault = readonly [kind: string, from: number, to: number, value: object];
+  type Fault = readonly [kind: string, from: number, to: number, value: object, effects?: string[]];
 
   const ISOLATED: Fault = ['partition', 10, 18, { grudge: { n1: ['n2', 'n3'], n2: ['n1'], n3: ['n1'] } }];
   const CRASHED: Fault = ['crash', 20, 28, { targets: ['n1'] }];
@@ -127,8 +127,8 @@ describe('verdicts', () => {
     });
     const entries = [
       nemesis(0, 'topology', drawPlan(system, { seed: 1, preset: 'none' }).topology),
-      ...faults.flatMap(([kind, from, to, value], fault) => [
-        nemesis(from, `start-${kind}`, { fault, ...value }),
+      ...faults.flatMap(([kind, from, to, value, effects], fault) => [
+        { ...nemesis(from, `start-${kind}`, { fault, ...value }), ...(effects && { effects }) },
         nemesis(to, `stop-${kind}`, { fault, ...value }),
       ]),
       ...adds.flatMap(([client, from, to, completion], i) => {
@@ -193,9 +193,49 @@ describe('verdicts', () => {
     ['holds', 'a server with a damaged disk', ['bit-rot', 20, 28, { targets: ['n1'] }], [0, 35, 37, TIMEOUT]],
     ['holds', 'a server with a stalled thread', ['stalled-thread', 20, 28, { targets: ['n1'] }], [0, 22, 24, TIMEOUT]],
     ['violated', 'the peer of a stalled server', ['stalled-thread', 20, 28, { targets: ['n1'] }], [1, 22, 24, TIMEOUT]],
+    [
+      'violated',
+      'the peer of a server that loses messages',
+      ['loss', 20, 28, { targets: ['n1'] }],
+      [1, 22, 24, TIMEOUT],
+    ],
+    [
+      'violated',
+      'a server whose message to a peer is lost',
+      ['lost-message', 20, 28, { targets: ['n1'], when: { node: 'n1', to: 'n2' } }],
+      [0, 22, 24, TIMEOUT],
+    ],
+    [
+      'holds',
+      'a server whose reply is lost',
+      ['lost-message', 20, 28, { targets: ['n1'], when: { node: 'n1', to: 'c1' } }],
+      [0, 22, 24, TIMEOUT],
+    ],
     ['holds', 'a server that is warming up', CRASHED, [0, 1, 3, TIMEOUT]],
   ])('AP is %s after a timeout at %s', (verdict, _, fault, add) => {
     expect(verdictsOf(AP, [ISOLATED, fault], [0, 11, 12], add)['all']).toBe(verdict);
+  });
+
+  const BUSY = { type: 'info', error: 'PUT /1 returned 503' } as const;
+  const afterRestart = (options: Options, ...adds: readonly Add[]) =>
+    verdictsOf({ ...AP, ...options }, [ISOLATED, CRASHED], [0, 11, 12], ...adds)['total-availability'];
+
+  test('a restarted server owes answers once it has given one', () => {
+    expect(afterRestart({}, [0, 28.1, 28.2], [0, 28.3, 29, TIMEOUT])).toBe('violated');
+    expect(afterRestart({}, [0, 28.1, 28.2, TIMEOUT], [0, 28.3, 29])).toBe('holds');
+  });
+
+  test('a restarted server may send errors for the time of one request, or for as long as the test says', () => {
+    const [first, soon, late]: Add[] = [28.1, 29, 31].map((at) => [0, at, at + 0.1, BUSY]);
+    expect(afterRestart({}, first!, soon!)).toBe('holds');
+    expect(afterRestart({}, first!, late!)).toBe('violated');
+    expect(afterRestart({ failoverMillis: 5_000 }, first!, late!)).toBe('holds');
+  });
+
+  test('a partition between servers tests AP, although it spares the clients', () => {
+    const between: Fault = ['server-partition', 10, 18, { targets: ['n1'], others: ['n2', 'n3'] }, ['cut-servers']];
+    expect(verdictsOf(AP, [between], [0, 11, 12])['total-availability']).toBe('holds');
+    expect(verdictsOf(AP, [between], [0, 11, 13, TIMEOUT])['total-availability']).toBe('violated');
   });
 
   test('AP is not tested by a partition without a minority', () => {
