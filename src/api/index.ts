@@ -4,6 +4,7 @@
 // Tests and their nodes
 export { runTest, type TestOptions, type TestResult } from '../actions/run/run-test.ts';
 export { Refused } from '../services/definition/clients/client-errors.ts';
+export { type Timestamped, type Timestamps, withTimestamps } from '../services/definition/clients/timestamps.ts';
 export { defineFault } from '../services/definition/tests/define-fault.ts';
 export { type DefinedTest, defineTest } from '../services/definition/tests/define-test.ts';
 export {

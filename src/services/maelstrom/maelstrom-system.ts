@@ -28,7 +28,7 @@ import { type ClusterDefinition, MaelstromCluster } from './cluster.ts';
 import { type EngineChoice, openProgram } from './engines/choose-engine.ts';
 import { MISBEHAVIOR, MISBEHAVIOR_DECLARATION, withProtocol } from './misbehavior.ts';
 import { type ProgramOptions, readOptions } from './options.ts';
-import { maelstromWorkload, optionsReadBy } from './workloads/catalogue.ts';
+import { maelstromWorkload, optionsReadBy, STANDARD_MESSAGES } from './workloads/catalogue.ts';
 import {
   FINAL_OPERATIONS_MICROS,
   type ProgramWorkload,
@@ -188,6 +188,10 @@ function chooseWorkload(
     refuseUnreadOptions(options, optionsReadBy(workload), label);
     return standard;
   }
+  refuseUnreadOptions(options, ['availability'], label);
+  const { availability } = options;
+  if (messages === undefined && Object.hasOwn(STANDARD_MESSAGES, workload.name))
+    return programWorkload({ workload, sessions: singleRequests(STANDARD_MESSAGES[workload.name]!), availability });
   const operations = Object.keys(workload.operations);
   for (const f of Object.keys(messages ?? {})) parseName(`${workload.name} operation`, f, operations);
   const missing = operations.find((f) => typeof messages?.[f]?.request !== 'function');
@@ -195,8 +199,7 @@ function chooseWorkload(
     throw new ModuleError(
       `"messages" needs an entry for each operation, as in '${missing}': { request: (value) => ({ type: '${missing}', value }) }.`,
     );
-  refuseUnreadOptions(options, ['availability'], label);
-  return programWorkload({ workload, sessions: singleRequests(messages!), availability: options.availability });
+  return programWorkload({ workload, sessions: singleRequests(messages!), availability });
 }
 
 /** @throws ModuleError if a workload-specific option is set but not listed in `read` */

@@ -1,14 +1,19 @@
 import { canonicalText } from '../../history/canonical.ts';
-import { parseJson } from '../../history/json/exact-json.ts';
+import { effectF } from '../../history/effects.ts';
+import { parseJson, withoutBigints } from '../../history/json/exact-json.ts';
 import type { Host } from '../../simulation/host.ts';
 import type { Place } from '../../simulation/node.ts';
 import type { Simulation } from '../../simulation/simulation.ts';
+import type { Task } from '../../simulation/task.ts';
+import { MICROS_PER_MILLI } from '../../support/units.ts';
+import { claimKey, type KeyedRequests, PROCESSING_MILLIS } from '../support/idempotency-keys.ts';
 import { type Body, bodyOf, type Envelope, envelopeOf, excerpt } from './protocol/envelope.ts';
 import { ERROR_CODES } from './protocol/replies.ts';
 import type { Wire } from './protocol/wire.ts';
+import { PAYMENT_CODES } from './workloads/payments.ts';
 
-/** Returns the reply to a request of `client`; undefined for an unknown type of request. */
-type Service = (client: string, request: Body) => Body | undefined;
+/** Returns the reply to a request of `client`, or a task if that takes time; undefined for an unknown type of request. */
+type Service = (client: string, request: Body) => Body | Task<Body> | undefined;
 
 const SERVICES: Readonly<Record<string, (host: Host) => Service>> = {
   'lin-kv': () => keyValueService(linearizableStore()),
@@ -24,9 +29,10 @@ const SERVICES: Readonly<Record<string, (host: Host) => Service>> = {
     let next = 0;
     return (_client, { type }) => (type === 'ts' ? { type: 'ts_ok', ts: next++ } : undefined);
   },
+  'payment-provider': paymentService,
 };
 
-/** The ids of Maelstrom's services. */
+/** The ids of the services. */
 export const SERVICE_IDS: readonly string[] = Object.keys(SERVICES);
 
 const PLACE: Place = { rack: 'services', zone: 'services', region: 'region-1' };
@@ -44,11 +50,42 @@ export function addServices(simulation: Simulation, wire: Wire): void {
           const reply = service(envelope.src, request);
           // A node may answer an unexpected reply with an error. Replying to that error would loop forever.
           if (reply === undefined && (type === 'error' || (request['in_reply_to'] ?? null) !== null)) return;
-          const body = reply ?? errorBody('not-supported', `${id} does not support the type ${canonicalText(type)}`);
-          wire.send(host, envelopeOf(id, envelope.src, { ...body, in_reply_to: requestId }));
+          const send = (body: Body): void =>
+            wire.send(host, envelopeOf(id, envelope.src, { ...body, in_reply_to: requestId }));
+          if (reply === undefined)
+            send(errorBody('not-supported', `${id} does not support the type ${canonicalText(type)}`));
+          else if (Symbol.iterator in reply) host.spawn('request', sendResult(reply as Task<Body>, send));
+          else send(reply);
         },
       };
     });
+}
+
+function* sendResult(task: Task<Body>, send: (body: Body) => void): Task<void> {
+  send(yield* task);
+}
+
+/** The counterpart of `paymentProvider()`. It records the effect `charge` when money moves. */
+function paymentService(host: Host): Service {
+  const requests: KeyedRequests<Body> = new Map();
+  let ids = 0;
+  function* charge({ idempotency_key: given = null, account = null, amount }: Body): Task<Body> {
+    if (!Number.isSafeInteger(amount) || Number(amount) < 1)
+      return errorBody('malformed-request', 'expected a positive integer in "amount"');
+    const key = given === null ? undefined : canonicalText(given);
+    const fingerprint = canonicalText([account, amount]);
+    const repeat = key === undefined ? undefined : claimKey(requests, key, fingerprint);
+    if (repeat?.kind === 'replayed') return repeat.reply;
+    if (repeat?.kind === 'other-parameters')
+      return { type: 'error', code: PAYMENT_CODES.keyReused, text: repeat.message };
+    if (repeat !== undefined) return errorBody('temporarily-unavailable', repeat.message);
+    yield* host.sleep(PROCESSING_MILLIS * MICROS_PER_MILLI);
+    const reply = { type: 'charge_ok', id: `ch_${++ids}` };
+    host.observe(effectF('charge'), { id: reply.id, amount, customer: withoutBigints(account) });
+    if (key !== undefined) requests.set(key, { fingerprint, reply });
+    return reply;
+  }
+  return (_client, request) => (request['type'] === 'charge' ? charge(request) : undefined);
 }
 
 /** Keys and values are any JSON, compared by content. A missing field is `null`, as in Maelstrom. */

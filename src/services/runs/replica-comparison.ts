@@ -18,6 +18,7 @@ import { UnknownNameError } from '../../support/unknown-name-error.ts';
 import type { ValueCodec } from '../../workloads/padding.ts';
 import type { DrawnOperation } from '../../workloads/planned-operation.ts';
 import { errorText } from '../definition/clients/client-functions.ts';
+import { splitTimestamps } from '../definition/clients/timestamps.ts';
 import { functionNameOf } from '../definition/tests/call-types.ts';
 import { ServiceError } from '../definition/tests/service-error.ts';
 import { hostsOf, roleOf, type ServiceTest, type TestContent } from '../definition/tests/test.ts';
@@ -136,7 +137,7 @@ async function readReplica(
   const problem = whyInvalid(test, functions);
   if (problem !== undefined) throw invalid(problem);
   const resultOf = async (name: string, argument?: unknown): Promise<unknown> => {
-    const result = await call(() => functions[name]!(argument));
+    const { result } = splitTimestamps(await call(() => functions[name]!(argument)));
     if (result === undefined)
       throw invalid(`has a function ${name} that returned undefined; return null for no value.`);
     try {

@@ -9,6 +9,7 @@ import { ServiceError } from '../tests/service-error.ts';
 import { hostsOf, type ResolvedTest } from '../tests/test.ts';
 import type { ClientContext } from '../tests/test-definition.ts';
 import { isAbandoned, isRejection, isTimeout, outcomeOfError } from './client-errors.ts';
+import { splitTimestamps, stamped } from './timestamps.ts';
 
 /** The result of a test's `client`. */
 export type Functions = Readonly<Record<string, (value?: unknown) => unknown>>;
@@ -111,7 +112,11 @@ export class ClientContract {
     if (outcome === undefined) return { type: 'info', value, error: 'timeout', ...(sent && { extra: { sent } }) };
     if (outcome.status === 'fulfilled') {
       const redirect = this.#test.workload.operations[f]!.access === 'read' ? undefined : this.#sockets.redirect;
-      return { type: 'ok', value: this.#resultOf(f, value, outcome.value), ...(redirect && { extra: { redirect } }) };
+      const { result, timestamps } = splitTimestamps(outcome.value);
+      return stamped(
+        { type: 'ok', value: this.#resultOf(f, value, result), ...(redirect && { extra: { redirect } }) },
+        this.#toJson(`client function ${functionNameOf(f)}`, timestamps) as object,
+      );
     }
     const error: unknown = outcome.reason;
     if (error instanceof Error && error.name === 'Refused') return { type: 'fail', value, error: error.message };

@@ -1,6 +1,7 @@
 // Carries types from a workload's `calls`, through the client functions, to invariants and models.
 import type { Guarantee } from '../../../checkers/core/guarantee.ts';
 import type { Untyped } from '../../../support/json-data.ts';
+import type { Timestamped } from '../clients/timestamps.ts';
 
 /** The name of the client function for an operation: `listCharges` for `list-charges`. */
 export function functionNameOf(operation: string): string {
@@ -20,9 +21,15 @@ export type InputIn<Calls, Name> = Name extends keyof Calls
 /** The result of an operation's client function. */
 export type OutputIn<Calls, Name> = Name extends keyof Calls
   ? Calls[Name] extends (input: never) => infer Output
-    ? Awaited<Output>
+    ? WithoutTimestamps<Awaited<Output>>
     : never
   : Untyped;
+
+type WithoutTimestamps<Output> = unknown extends Output
+  ? Output
+  : Output extends Timestamped<infer Result>
+    ? Result
+    : Output;
 
 /** A workload's calls, with `unknown` outputs replaced by the client's or library's return types. */
 export type ClientCalls<Calls, Client, Library> = {

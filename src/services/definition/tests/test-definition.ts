@@ -7,6 +7,7 @@ import type { TestFaultLimits } from '../../../nemesis/fault-model.ts';
 import type { FaultName } from '../../../nemesis/fault-names.ts';
 import type { FileSystemName } from '../../../simulation/disk-files.ts';
 import type { UntypedCalls, Workload } from '../../../workloads/workload.ts';
+import type { Timestamped } from '../clients/timestamps.ts';
 import type { InvariantContext, InvariantOptions } from '../invariants/invariant-context.ts';
 import type { ModelDefinition } from '../model/linearizable-model.ts';
 import type { DefinedFault } from '../nodes/live-role.ts';
@@ -86,7 +87,7 @@ type UntypedFunctions = Readonly<Record<string, { perform(value: unknown): unkno
 
 type TypedFunctions<Calls> = {
   readonly [Name in keyof Calls]: Calls[Name] extends (value: infer Value) => infer Result
-    ? (value: Value) => Promise<Result> | Result
+    ? (value: Value) => Promise<Result | Timestamped<Result>> | Result | Timestamped<Result>
     : never;
 };
 
@@ -111,7 +112,7 @@ export interface TestDefinition<
   readonly nodes: Readonly<Record<Role, LibraryNode<Library>>>;
   /**
    * A workload such as `workloads.payments()`, or the name of a built-in workload. Given a name, Maelstrom programs
-   * receive Maelstrom's standard messages.
+   * receive its standard messages. For payments and transactions, those are also the default of `messages`.
    */
   readonly workload: Workload<Calls> | string;
   /**
@@ -254,6 +255,8 @@ export interface OperationMessages {
   request(value: unknown): { readonly type: string; readonly [field: string]: unknown };
   /** Extracts the result from the `<type>_ok` reply. Default: the invocation's value. */
   result?(reply: Readonly<Record<string, unknown>>, value: unknown): unknown;
+  /** The error codes that mean "no effect", each with the reason to record, such as `{ 1000: 'sold out' }`. */
+  readonly refusals?: Readonly<Record<number, string>>;
 }
 
 /**

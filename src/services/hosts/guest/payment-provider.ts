@@ -4,6 +4,7 @@ import { createServer, type IncomingMessage } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Stripe } from 'stripe';
+import { claimKey, type KeyedRequests, PROCESSING_MILLIS } from '../../support/idempotency-keys.ts';
 import { recordEffect } from './record-effect.ts';
 
 type Form = Readonly<Record<string, string>>;
@@ -26,8 +27,6 @@ class ApiError extends Error {
   }
 }
 
-/** A request takes this long, so that retries and faults can overlap it. */
-const PROCESSING_MILLIS = 200;
 /** Stripe's test cards that are declined, such as `pm_card_chargeDeclined` and `tok_visa_chargeDeclined`. */
 const DECLINED = /chargeDeclined([A-Za-z]*)/;
 /** The reasons for a decline that are error codes of their own. */
@@ -41,7 +40,7 @@ const LINKS: Readonly<Record<Kind, Readonly<Record<string, Kind>>>> = {
 };
 
 let payments = new Map<string, Resource>();
-let requests = new Map<string, { readonly fingerprint: string; reply?: Reply }>();
+let requests: KeyedRequests<Reply> = new Map();
 /** Needs no snapshot, since an entry never changes and ids are never reused. */
 const intentTerms = new Map<string, Terms>();
 let ids = 0;
@@ -288,16 +287,12 @@ async function answer({ method = '', url = '', headers }: IncomingMessage, body:
   if (key !== undefined && key.length > MAX_KEY_LENGTH)
     return invalid(undefined, `An idempotency key can have at most ${MAX_KEY_LENGTH} characters.`).reply;
   const fingerprint = `${url} ${form.toString()}`;
-  const earlier = key === undefined ? undefined : requests.get(key);
-  if (earlier !== undefined) {
-    if (earlier.fingerprint !== fingerprint)
-      return new ApiError(400, 'idempotency_error', undefined, `The key ${key} was first used with other parameters.`)
-        .reply;
-    if (earlier.reply !== undefined) return { ...earlier.reply, headers: { 'idempotent-replayed': 'true' } };
-    const message = `Another request with the key ${key} is in progress.`;
-    return new ApiError(409, 'idempotency_error', 'idempotency_key_in_use', message).reply;
-  }
-  if (key !== undefined) requests.set(key, { fingerprint });
+  const repeat = key === undefined ? undefined : claimKey(requests, key, fingerprint);
+  if (repeat?.kind === 'replayed') return { ...repeat.reply, headers: { 'idempotent-replayed': 'true' } };
+  if (repeat?.kind === 'other-parameters')
+    return new ApiError(400, 'idempotency_error', undefined, repeat.message).reply;
+  if (repeat !== undefined)
+    return new ApiError(409, 'idempotency_error', 'idempotency_key_in_use', repeat.message).reply;
   await sleep(PROCESSING_MILLIS);
   const reply = execute(method, path!, form);
   // An invalid request never starts executing, so it doesn't use up its idempotency key.

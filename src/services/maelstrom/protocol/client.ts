@@ -7,6 +7,7 @@ import type { Message, Request } from '../../../simulation/request.ts';
 import type { Task } from '../../../simulation/task.ts';
 import type { Client } from '../../../workloads/client-program.ts';
 import type { Completion, PlannedOperation } from '../../../workloads/planned-operation.ts';
+import { stamped } from '../../definition/clients/timestamps.ts';
 import { type Body, bodyOf, type Envelope, envelopeOf } from './envelope.ts';
 import { failureOf, malformed, MALFORMED_REPLY, RequestFailure } from './replies.ts';
 import type { Wire } from './wire.ts';
@@ -39,8 +40,9 @@ export class MaelstromClient implements Client {
 
   *perform(operation: PlannedOperation): Task<Completion> {
     try {
+      this.#connection.lastReply = {};
       const completion = yield* this.#perform(operation);
-      return { ...completion, value: withoutBigints(completion.value) };
+      return stamped({ ...completion, value: withoutBigints(completion.value) }, this.#connection.lastReply);
     } catch (error) {
       if (!(error instanceof RequestFailure)) throw error;
       const { access, rejections = [] } = this.#operations[operation.f]!;
@@ -60,6 +62,8 @@ export class MaelstromClient implements Client {
 /** A client's requests to one node, one at a time. */
 export class NodeConnection {
   readonly host: Host<Message>;
+  /** The latest reply, even if it is an error: a read that finds no key still has a timestamp. */
+  lastReply: Body = {};
   readonly #wire: Wire;
   readonly #node: string;
   readonly #timeoutMicros: number;
@@ -90,6 +94,7 @@ export class NodeConnection {
     const reply = yield* host.wait(future, this.#timeoutMicros, `${this.#node} to answer ${request.type}`);
     const unmatched = this.#unmatched;
     this.#reply = this.#unmatched = undefined;
+    this.lastReply = reply ?? {};
     if (reply === undefined)
       throw unmatched?.['type'] === expected
         ? malformed(unmatched, `${id} in "in_reply_to"`)

@@ -7,10 +7,12 @@ import { stringifyJson } from '../../../history/json/exact-json.ts';
 import { parseName, UnknownNameError } from '../../../support/unknown-name-error.ts';
 import { CATALOGUE, workloadNamed } from '../../../workloads/catalogue/catalogue.ts';
 import { MAELSTROM_WORKLOADS } from '../../../workloads/catalogue/maelstrom-names.ts';
+import type { OperationMessages } from '../../definition/tests/test-definition.ts';
 import type { NodeConnection, Perform } from '../protocol/client.ts';
 import type { Body } from '../protocol/envelope.ts';
 import { fieldOf, integerIn, listIn, malformed, RequestFailure } from '../protocol/replies.ts';
 import { kafkaSessions } from './kafka.ts';
+import { PAYMENT_MESSAGES } from './payments.ts';
 import {
   LATENCY_STATISTICS,
   programWorkload,
@@ -55,6 +57,15 @@ const TXN_OPTIONS: readonly OptionName[] = [...KEY_OPTIONS, 'maxTxnLength', 'con
 const READ_PERCENT = 50;
 
 const MIN_LIN_KV_TIMEOUT_MICROS = 1_000_000;
+
+type Messages = Readonly<Record<string, OperationMessages>>;
+
+/** The messages that a workload has by default even if a test builds it, in order to set its options. */
+export const STANDARD_MESSAGES: Readonly<Record<string, Messages>> = {
+  payments: PAYMENT_MESSAGES,
+  'list-append': transactionMessages(true),
+  'rw-register': transactionMessages(false),
+};
 
 /** Each workload's protocol, keyed by its name in the catalogue. */
 const PROTOCOLS: Readonly<Record<string, Protocol>> = {
@@ -112,6 +123,12 @@ const PROTOCOLS: Readonly<Record<string, Protocol>> = {
   },
   'list-append': { options: TXN_OPTIONS, define: transactions },
   'rw-register': { options: TXN_OPTIONS, define: transactions },
+  payments: {
+    define: (name) => ({
+      workload: workloadNamed(name, { provider: true }),
+      sessions: singleRequests(PAYMENT_MESSAGES),
+    }),
+  },
   kafka: {
     options: KEY_OPTIONS,
     define(name, options) {
@@ -130,7 +147,8 @@ const PROTOCOLS: Readonly<Record<string, Protocol>> = {
 /** @throws UnknownNameError unless this is a name or an alias of a workload that has Maelstrom's messages */
 function findProtocol(given: string): Protocol & { readonly name: string } {
   const name = CATALOGUE.find((entry) => [entry.name, ...(entry.aliases ?? [])].includes(given))?.name;
-  if (name === undefined || !(name in PROTOCOLS)) throw new UnknownNameError('workload', given, MAELSTROM_WORKLOADS);
+  if (name === undefined || !(name in PROTOCOLS))
+    throw new UnknownNameError('workload', given, [...MAELSTROM_WORKLOADS, 'payments']);
   return { ...PROTOCOLS[name]!, name };
 }
 
@@ -212,15 +230,18 @@ function transactions(name: string, options: MaelstromOptions): ProgramWorkloadD
   const [workload] = workloads;
   if (workload === undefined) throw new RangeError('--consistency-models needs at least one model');
   const byName = new Map(workloads.flatMap(({ guarantees }) => guarantees.map((one) => [one.name, one] as const)));
-  const readsLists = name === 'list-append';
   return {
     workload: { ...workload, guarantees: [...byName.values()].map((one) => vacuousIf(one, whyIsolated)) },
-    sessions: singleRequests({
-      txn: {
-        request: (txn) => ({ type: 'txn', txn }),
-        result: (reply, txn) => completedSteps(reply, txn as readonly Step[], readsLists),
-      },
-    }),
+    sessions: singleRequests(STANDARD_MESSAGES[name]!),
+  };
+}
+
+function transactionMessages(readsLists: boolean): Messages {
+  return {
+    txn: {
+      request: (txn) => ({ type: 'txn', txn }),
+      result: (reply, txn) => completedSteps(reply, txn as readonly Step[], readsLists),
+    },
   };
 }
 

@@ -12,9 +12,10 @@ import { UnknownNameError } from '../../../support/unknown-name-error.ts';
 import type { Client } from '../../../workloads/client-program.ts';
 import type { ValueCodec } from '../../../workloads/padding.ts';
 import type { Workload } from '../../../workloads/workload.ts';
+import { splitTimestamps, stamped } from '../../definition/clients/timestamps.ts';
 import type { OperationMessages } from '../../definition/tests/test-definition.ts';
 import { MaelstromClient, NodeConnection, type Perform, type RequestBody } from '../protocol/client.ts';
-import { VALID_REPLIES } from '../protocol/replies.ts';
+import { RequestFailure, VALID_REPLIES } from '../protocol/replies.ts';
 import { MESSAGE_COUNTS, type MessageCounts, type Wire } from '../protocol/wire.ts';
 
 /** Maelstrom's timeout of a client request. */
@@ -75,8 +76,15 @@ export function singleRequests(
     function* ({ f, value }) {
       if (!Object.hasOwn(messages, f)) throw new UnknownNameError('operation', f, Object.keys(messages));
       const operation = messages[f]!;
-      const reply = yield* connection.call(operation.request(value));
-      return { type: 'ok', value: operation.result === undefined ? value : operation.result(reply, value) };
+      try {
+        const reply = yield* connection.call(operation.request(value));
+        const { result, timestamps } = splitTimestamps(operation.result ? operation.result(reply, value) : value);
+        return stamped({ type: 'ok', value: result }, timestamps);
+      } catch (error) {
+        const { type, code } = connection.lastReply;
+        const refusal = type === 'error' && typeof code === 'number' ? operation.refusals?.[code] : undefined;
+        throw refusal === undefined ? error : new RequestFailure(refusal, true);
+      }
     };
 }
 
