@@ -15,7 +15,10 @@ import { PAYMENT_CODES } from './workloads/payments.ts';
 /** Returns the reply to a request of `client`, or a task if that takes time; undefined for an unknown type of request. */
 type Service = (client: string, request: Body) => Body | Task<Body> | undefined;
 
-const SERVICES: Readonly<Record<string, (host: Host) => Service>> = {
+/** Whether effects still belong in the history. Those of recovery probes have no operation to explain them. */
+type RecordsEffects = () => boolean;
+
+const SERVICES: Readonly<Record<string, (host: Host, recordsEffects: RecordsEffects) => Service>> = {
   'lin-kv': () => keyValueService(linearizableStore()),
   'seq-kv': (host) => keyValueService(sequentialStore((bound) => host.randomBelow(bound))),
   'lww-kv': (host) =>
@@ -38,10 +41,10 @@ export const SERVICE_IDS: readonly string[] = Object.keys(SERVICES);
 const PLACE: Place = { rack: 'services', zone: 'services', region: 'region-1' };
 
 /** Adds a node for each service. They are not part of the plan's topology, so no fault affects them. */
-export function addServices(simulation: Simulation, wire: Wire): void {
+export function addServices(simulation: Simulation, wire: Wire, recordsEffects: RecordsEffects): void {
   for (const [id, create] of Object.entries(SERVICES))
     simulation.addNode(id, PLACE, 'client', (host) => {
-      const service = create(host);
+      const service = create(host, recordsEffects);
       return {
         receive({ message }) {
           const envelope = message as Envelope;
@@ -66,7 +69,7 @@ function* sendResult(task: Task<Body>, send: (body: Body) => void): Task<void> {
 }
 
 /** The counterpart of `paymentProvider()`. It records the effect `charge` when money moves. */
-function paymentService(host: Host): Service {
+function paymentService(host: Host, recordsEffects: RecordsEffects): Service {
   const requests: KeyedRequests<Body> = new Map();
   let ids = 0;
   function* charge({ idempotency_key: given = null, account = null, amount }: Body): Task<Body> {
@@ -81,7 +84,7 @@ function paymentService(host: Host): Service {
     if (repeat !== undefined) return errorBody('temporarily-unavailable', repeat.message);
     yield* host.sleep(PROCESSING_MILLIS * MICROS_PER_MILLI);
     const reply = { type: 'charge_ok', id: `ch_${++ids}` };
-    host.observe(effectF('charge'), { id: reply.id, amount, customer: withoutBigints(account) });
+    if (recordsEffects()) host.observe(effectF('charge'), { id: reply.id, amount, customer: withoutBigints(account) });
     if (key !== undefined) requests.set(key, { fingerprint, reply });
     return reply;
   }

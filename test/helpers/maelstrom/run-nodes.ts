@@ -81,7 +81,7 @@ export function runNodes(name: string, node: FakeNode, options: RunOptions = {})
   const plan = drawPlan(system, { seed, operations, preset: faults === undefined ? 'none' : 'faults' });
   const { history } = runPhases(plan, { system }, (simulation, run) => {
     const wire = new Wire(simulation);
-    addServices(simulation, wire);
+    addServices(simulation, wire, () => true);
     for (const server of servers)
       simulation.addNode(server.name, server, 'server', (host) => hostNode(host, wire, ids, node));
     addClients(simulation, plan, clients(wire));

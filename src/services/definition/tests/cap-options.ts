@@ -16,7 +16,9 @@ type Times = Pick<Test, 'cap' | 'failoverMillis' | 'recoveryMillis' | 'timeoutMi
  */
 export function capRolesOf({ nodes, cap, capRoles = {} }: Roles): Required<CapRoles> {
   const roles = Object.keys(nodes);
-  const [only, ...others] = roles.length === 1 ? roles : roles.filter((role) => isCluster(nodes[role]!));
+  // A fake stands for somebody else's service, so it holds none of the data.
+  const own = roles.filter((role) => nodes[role]!.aliases === undefined);
+  const [only, ...others] = own.length === 1 ? own : roles.filter((role) => isCluster(nodes[role]!));
   const { replicas = others.length === 0 ? only : undefined } = capRoles;
   if (replicas === undefined)
     throw new TypeError(`"cap" needs to know which role holds the data. Add capRoles: { replicas: '${roles[0]}' }.`);
