@@ -31,6 +31,8 @@ export interface TimestampedNames {
   readonly read?: string;
   /** Writes of a register, with the value `[key, value]`. */
   readonly write?: string;
+  /** Swaps of a register, with the value `[key, [expected, value]]`. */
+  readonly cas?: string;
   /** Read-only operations that may read at a past timestamp. All others must respect real time. */
   readonly staleReads?: readonly string[];
 }
@@ -47,14 +49,19 @@ export interface TimestampedNames {
  * ```
  */
 export function externalConsistency(options: TimestampedNames = {}): Guarantee {
-  checkOptions('externalConsistency()', options, { read: is.string, write: is.string, staleReads: is.strings });
-  const { read, write, staleReads = [] } = options;
-  const names = { read, write, append: undefined, cas: undefined };
+  checkOptions('externalConsistency()', options, {
+    read: is.string,
+    write: is.string,
+    cas: is.string,
+    staleReads: is.strings,
+  });
+  const { read, write, cas, staleReads = [] } = options;
+  const names = { read, write, append: undefined, cas };
   const stale = staleReads.map((f) => standardName(f, names));
   const level = externalLevel((f) => !stale.includes(f));
   return {
     ...EXTERNAL_CONSISTENCY,
-    mentions: [read ?? [], write ?? [], staleReads].flat(),
+    mentions: [read ?? [], write ?? [], cas ?? [], staleReads].flat(),
     check: (history) => checkLevel(withStandardNames(history, names), level),
   };
 }

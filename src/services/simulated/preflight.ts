@@ -136,9 +136,12 @@ function checkResults({ file, workload, guarantees }: ServiceTest, history: Hist
     if (error instanceof InvalidTestError) throw error;
     if (!(error instanceof HistoryError)) return;
     const operation = history.operations[error.place.operation ?? -1];
-    if (operation?.type === 'ok')
-      throw new ModuleError(
-        `${file}: client function ${functionNameOf(operation.f)} returned an invalid result: ${error.problem}`,
-      );
+    if (operation?.type !== 'ok') return;
+    const { field = '' } = error.place;
+    const problem =
+      field.endsWith('Timestamp') && operation[field] === undefined
+        ? `no ${field}; return withTimestamps(result, { ${field} }).`
+        : `an invalid result: ${error.problem}`;
+    throw new ModuleError(`${file}: client function ${functionNameOf(operation.f)} returned ${problem}`);
   }
 }

@@ -18,6 +18,7 @@ import type { Message } from '../../../src/simulation/request.ts';
 import type { Task } from '../../../src/simulation/task.ts';
 import { buildTopology, zonePlace } from '../../../src/simulation/topology.ts';
 import { addClients } from '../../../src/workloads/client-program.ts';
+import { codecOf } from '../../../src/workloads/padding.ts';
 
 /** The library of a node that runs in the test's process. */
 export interface NodeContext {
@@ -55,7 +56,7 @@ const DURATION_MICROS = 10_000_000;
 /** Runs one of Maelstrom's workloads on in-process nodes for ten virtual seconds, and checks it. */
 export function runNodes(name: string, node: FakeNode, options: RunOptions = {}): NodesRun {
   const { seed = 1, nodeCount = 3, concurrency = nodeCount, operations = 100, faults } = options;
-  const { workload, tradeoffs, clients } = maelstromWorkload(name, options);
+  const { workload, tradeoffs, clients, timeoutMicros } = maelstromWorkload(name, options);
   const ids = Array.from({ length: nodeCount }, (_, i) => `n${i}`);
   const servers = ids.map((id, i) => ({ name: id, votes: true, ...zonePlace(i) }));
   const phases = phasesOf({
@@ -84,7 +85,7 @@ export function runNodes(name: string, node: FakeNode, options: RunOptions = {})
     addServices(simulation, wire, () => true);
     for (const server of servers)
       simulation.addNode(server.name, server, 'server', (host) => hostNode(host, wire, ids, node));
-    addClients(simulation, plan, clients(wire));
+    addClients(simulation, plan, clients(wire, { timeoutMicros, codec: codecOf(undefined, {}) }));
     run();
     wire.report();
   });

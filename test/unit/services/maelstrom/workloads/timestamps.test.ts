@@ -4,9 +4,9 @@ import type { Body } from '../../../../../src/services/maelstrom/protocol/envelo
 import { type FakeNode, runNodes } from '../../../../helpers/maelstrom/run-nodes.ts';
 import { execute, type Step } from '../../../../helpers/maelstrom/transaction-nodes.ts';
 
-function verdictOn(workload: string, node: FakeNode): string {
+function verdictOn(workload: string, node: FakeNode, names = {}): string {
   const { history } = runNodes(workload, node, { nodeCount: 1, concurrency: 3, operations: 60 });
-  return externalConsistency().check(history).verdict;
+  return externalConsistency(names).check(history).verdict;
 }
 
 /** One node that counts its commits. */
@@ -59,5 +59,5 @@ test('a read that finds no key has its timestamp in the error', () => {
       cas: ({ key, from, to }) => (values.get(key) === from ? write(key, to) : { type: 'error', code: 22 }),
     };
   };
-  expect(verdictOn('lin-kv', node)).toBe('holds');
+  expect(verdictOn('lin-kv', node, { read: 'read', write: 'write', cas: 'cas' })).toBe('holds');
 });
