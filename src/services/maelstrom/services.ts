@@ -15,10 +15,7 @@ import { PAYMENT_CODES } from './workloads/payments.ts';
 /** Returns the reply to a request of `client`, or a task if that takes time; undefined for an unknown type of request. */
 type Service = (client: string, request: Body) => Body | Task<Body> | undefined;
 
-/** Whether effects still belong in the history. Those of recovery probes have no operation to explain them. */
-type RecordsEffects = () => boolean;
-
-const SERVICES: Readonly<Record<string, (host: Host, recordsEffects: RecordsEffects) => Service>> = {
+const SERVICES: Readonly<Record<string, (host: Host) => Service>> = {
   'lin-kv': () => keyValueService(linearizableStore()),
   'seq-kv': (host) => keyValueService(sequentialStore((bound) => host.randomBelow(bound))),
   'lww-kv': (host) =>
@@ -32,44 +29,56 @@ const SERVICES: Readonly<Record<string, (host: Host, recordsEffects: RecordsEffe
     let next = 0;
     return (_client, { type }) => (type === 'ts' ? { type: 'ts_ok', ts: next++ } : undefined);
   },
-  'payment-provider': paymentService,
 };
 
-/** The ids of the services. */
-export const SERVICE_IDS: readonly string[] = Object.keys(SERVICES);
+const PAYMENT_PROVIDER = 'payment-provider';
+
+/** The ids of Maelstrom's services, and of ours. */
+export const SERVICE_IDS: readonly string[] = [...Object.keys(SERVICES), PAYMENT_PROVIDER];
 
 const PLACE: Place = { rack: 'services', zone: 'services', region: 'region-1' };
 
-/** Adds a node for each service. They are not part of the plan's topology, so no fault affects them. */
-export function addServices(simulation: Simulation, wire: Wire, recordsEffects: RecordsEffects): void {
-  for (const [id, create] of Object.entries(SERVICES))
-    simulation.addNode(id, PLACE, 'client', (host) => {
-      const service = create(host, recordsEffects);
-      return {
-        receive({ message }) {
-          const envelope = message as Envelope;
-          const request = bodyOf(envelope);
-          const { type, msg_id: requestId } = request;
-          const reply = service(envelope.src, request);
-          // A node may answer an unexpected reply with an error. Replying to that error would loop forever.
-          if (reply === undefined && (type === 'error' || (request['in_reply_to'] ?? null) !== null)) return;
-          const send = (body: Body): void =>
-            wire.send(host, envelopeOf(id, envelope.src, { ...body, in_reply_to: requestId }));
-          if (reply === undefined)
-            send(errorBody('not-supported', `${id} does not support the type ${canonicalText(type)}`));
-          else if (Symbol.iterator in reply) host.spawn('request', sendResult(reply as Task<Body>, send));
-          else send(reply);
-        },
-      };
-    });
+/** Adds a node for each of Maelstrom's services. They are not part of the plan's topology, so no fault affects them. */
+export function addServices(simulation: Simulation, wire: Wire): void {
+  for (const [id, create] of Object.entries(SERVICES)) addService(simulation, wire, id, create);
+}
+
+/**
+ * Adds the counterpart of `paymentProvider()`, which records the effect `charge` when money moves.
+ *
+ * @param recordsEffects false during recovery probes, whose effects have no operation to explain them
+ */
+export function addPaymentProvider(simulation: Simulation, wire: Wire, recordsEffects: () => boolean): void {
+  addService(simulation, wire, PAYMENT_PROVIDER, (host) => paymentService(host, recordsEffects));
+}
+
+function addService(simulation: Simulation, wire: Wire, id: string, create: (host: Host) => Service): void {
+  simulation.addNode(id, PLACE, 'client', (host) => {
+    const service = create(host);
+    return {
+      receive({ message }) {
+        const envelope = message as Envelope;
+        const request = bodyOf(envelope);
+        const { type, msg_id: requestId } = request;
+        const reply = service(envelope.src, request);
+        // A node may answer an unexpected reply with an error. Replying to that error would loop forever.
+        if (reply === undefined && (type === 'error' || (request['in_reply_to'] ?? null) !== null)) return;
+        const send = (body: Body): void =>
+          wire.send(host, envelopeOf(id, envelope.src, { ...body, in_reply_to: requestId }));
+        if (reply === undefined)
+          send(errorBody('not-supported', `${id} does not support the type ${canonicalText(type)}`));
+        else if (Symbol.iterator in reply) host.spawn('request', sendResult(reply as Task<Body>, send));
+        else send(reply);
+      },
+    };
+  });
 }
 
 function* sendResult(task: Task<Body>, send: (body: Body) => void): Task<void> {
   send(yield* task);
 }
 
-/** The counterpart of `paymentProvider()`. It records the effect `charge` when money moves. */
-function paymentService(host: Host, recordsEffects: RecordsEffects): Service {
+function paymentService(host: Host, recordsEffects: () => boolean): Service {
   const requests: KeyedRequests<Body> = new Map();
   let ids = 0;
   function* charge({ idempotency_key: given = null, account = null, amount }: Body): Task<Body> {

@@ -6,7 +6,7 @@ import type { History } from '../../../src/history/history.ts';
 import { drawPlan } from '../../../src/search/plans/draw-plan.ts';
 import { type Body, bodyOf, type Envelope, envelopeOf } from '../../../src/services/maelstrom/protocol/envelope.ts';
 import { Wire } from '../../../src/services/maelstrom/protocol/wire.ts';
-import { addServices } from '../../../src/services/maelstrom/services.ts';
+import { addPaymentProvider, addServices } from '../../../src/services/maelstrom/services.ts';
 import { type MaelstromOptions, maelstromWorkload } from '../../../src/services/maelstrom/workloads/catalogue.ts';
 import { FINAL_OPERATIONS_MICROS } from '../../../src/services/maelstrom/workloads/program-workload.ts';
 import { scheduleOperations } from '../../../src/services/maelstrom/workloads/schedule.ts';
@@ -82,10 +82,11 @@ export function runNodes(name: string, node: FakeNode, options: RunOptions = {})
   const plan = drawPlan(system, { seed, operations, preset: faults === undefined ? 'none' : 'faults' });
   const { history } = runPhases(plan, { system }, (simulation, run) => {
     const wire = new Wire(simulation);
-    addServices(simulation, wire, () => true);
+    addServices(simulation, wire);
     for (const server of servers)
       simulation.addNode(server.name, server, 'server', (host) => hostNode(host, wire, ids, node));
     addClients(simulation, plan, clients(wire, { timeoutMicros, codec: codecOf(undefined, {}) }));
+    addPaymentProvider(simulation, wire, () => true);
     run();
     wire.report();
   });
