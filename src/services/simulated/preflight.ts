@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { caveatsOf } from '../../checkers/core/claims/check-claim.ts';
 import { describeCommonError, describeKindsWithout } from '../../checkers/core/untested.ts';
+import { EXTERNAL_CONSISTENCY } from '../../checkers/timestamps/external-consistency.ts';
 import { ErrorWithLogs } from '../../definition/error-with-logs.ts';
 import type { Plan } from '../../definition/plan.ts';
 import type { RunOutput, SimulateOptions } from '../../definition/run.ts';
@@ -51,9 +52,10 @@ export class Preflight {
       const output = this.#run(plan, { trace });
       this.#first = { plan, output };
       if (!performsAll(output.history, faultless) || problemsOf(output.history).length > 0) return false;
-      // Check only the workload's guarantees, which validate the result format. The test's own guarantees run later,
-      // when this seed is checked.
-      checkResults({ ...this.#test, guarantees: [] }, output.history);
+      // Check only the guarantees that validate the format of results: the workload's, and the one on timestamps. The
+      // test's other guarantees run later, when this seed is checked.
+      const guarantees = this.#test.guarantees.filter(({ name }) => name === EXTERNAL_CONSISTENCY.name);
+      checkResults({ ...this.#test, guarantees }, output.history);
       return true;
     } catch (error) {
       this.#first ??= { plan, error };

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { defineTest, etcd, node, postgres, workloads } from '../../../../../src/api/index.ts';
+import { defineTest, etcd, node, paymentProvider, postgres, workloads } from '../../../../../src/api/index.ts';
 import { checkClaim } from '../../../../../src/checkers/core/claims/check-claim.ts';
 import { judgeScore } from '../../../../../src/checkers/core/claims/judge.ts';
 import { scoreRuns } from '../../../../../src/checkers/core/claims/scorecard.ts';
@@ -7,7 +7,7 @@ import type { System } from '../../../../../src/definition/systems/system.ts';
 import { History } from '../../../../../src/history/history.ts';
 import type { Scenario, Step } from '../../../../../src/nemesis/scenario.generated.ts';
 import { drawPlan } from '../../../../../src/search/plans/draw-plan.ts';
-import { whyNotAtHome } from '../../../../../src/services/definition/tests/cap-options.ts';
+import { capRolesOf, whyNotAtHome } from '../../../../../src/services/definition/tests/cap-options.ts';
 import type { TestDefinition } from '../../../../../src/services/definition/tests/test-definition.ts';
 import { liveSystem } from '../../../../../src/services/live/live-system.ts';
 import { serviceTest, unstartedSystem } from '../../../../helpers/service-test.ts';
@@ -40,6 +40,11 @@ test.each<[string, object]>([
   ['"failoverMillis" has no effect', { cap: undefined, failoverMillis: 1 }],
 ])('a definition is refused: %s', (message, options) => {
   expect(() => defineTest({ ...CP, ...options })).toThrow(message);
+});
+
+test('a fake needs no "capRoles"', () => {
+  const roles = capRolesOf(serviceTest({ ...CP, nodes: { stripe: paymentProvider(), api } }));
+  expect(roles).toEqual({ replicas: 'api', entry: 'api' });
 });
 
 describe.each([simulated, live])('%o', (systemOf) => {
