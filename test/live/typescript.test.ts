@@ -38,3 +38,18 @@ test.for([
   const { code, out, err } = await runBuiltCli(['live', 'test.mjs', ...flags], { cwd });
   expect(code, out + err).toBe(0);
 });
+
+test('TypeScript that Node itself can load is run as it is', async () => {
+  const cwd = writeProject({
+    ...FILES,
+    'package.json': '{ "type": "module" }',
+    'lib/first.ts': 'export const first: number = 1; if (import.meta.main) process.exit(3);',
+    'server.ts': `import { createServer } from 'node:http';
+      import { first } from './lib/first.ts';
+      let n: number = first;
+      if (import.meta.main) createServer((_, response) => response.end(String(++n))).listen(3000);`,
+  });
+  const flags = ['--variant', 'server', '--faults', 'none', '--time-limit', '1s'];
+  const { code, out, err } = await runBuiltCli(['live', 'test.mjs', ...flags], { cwd });
+  expect(code, out + err).toBe(0);
+});
