@@ -131,6 +131,7 @@ async function search(model: Model, project: Project, command: string): Promise<
   model.row = { code, isViolated: finds || (isSame && row.isViolated), hasError: throws || (isSame && row.hasError) };
 }
 
+/* oxlint-disable vitest/no-standalone-expect -- the property below runs these commands */
 const COMMANDS = {
   long: (model, project) => search(model, project, LONG),
   short: (model, project) => search(model, project, SHORT),

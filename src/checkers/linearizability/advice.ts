@@ -45,28 +45,6 @@ export function refuseVersions(columns: Columns, spec: Spec): void {
   );
 }
 
-/** @throws HistoryError if a number that was read seems to be a text that appends have built, as in a table's cells */
-export function refuseAppendedDigits(columns: Columns, { name }: Spec): void {
-  // A history that has lists is not about texts.
-  if (name !== 'key-value' || !columns.fNames.includes('append') || columns.values.some(Array.isArray)) return;
-  const numbers = { put: new Set<string>(), append: new Set<string>() };
-  for (let position = 0; position < columns.length; position++) {
-    const value = recordedValueAt(columns, position);
-    if (!isInteger(value) || processAt(columns, position) < 0) continue;
-    const [f, digits] = [fNameAt(columns, position), String(value)];
-    if (f === 'put' || f === 'append') numbers[f].add(digits);
-    else if (
-      f === 'get' &&
-      !numbers.put.has(digits) &&
-      Array.from(digits).some((_, i) => numbers.append.has(digits.slice(i)))
-    )
-      throw new HistoryError(
-        `${digits} is a number, but appending numbers builds a list. If the values are texts, put them in quotes; in CSV, that is """${digits}"""`,
-        { operation: position, field: 'value' },
-      );
-  }
-}
-
 /** Position of the first successful write, if it was invoked with `[null, value]` and returned `[version, value]`. */
 function versionedWrite(columns: Columns): number | undefined {
   const writes = ['write', 'put'].map((name) => columns.fNames.indexOf(name));

@@ -2,7 +2,7 @@ import { type Columns, ColumnsBuilder } from '../../history/columns.ts';
 import { HistoryError, show } from '../../history/history-error.ts';
 import { FAIL, INFO, INVOKE, OK } from '../../history/operation.ts';
 import { findInvalidValue, hasUncheckedResult, missingKey } from '../core/operations/signatures.ts';
-import { INDEPENDENT_HINT, looksIndependent, notInSpec, refuseAppendedDigits, refuseVersions } from './advice.ts';
+import { INDEPENDENT_HINT, looksIndependent, notInSpec, refuseVersions } from './advice.ts';
 import { CallTable, NEVER, UNKNOWN } from './call-table.ts';
 import {
   counterpartOf,
@@ -84,7 +84,6 @@ export function partitionCalls(columns: Columns, spec: Spec, only: readonly stri
     .filter(({ start, end }) => end > start)
     .map(({ key, start, end }): Partition => ({ key, calls: calls.slice(start, end) }));
   refuseVersions(columns, spec);
-  refuseAppendedDigits(columns, spec);
   const keyless = partitions.find(({ key }) => key < 0);
   if (keyless !== undefined && partitions.length > 1) throw missingKey(keyless.calls.startOf(0));
   return { partitions, ok, fail, info, unchecked: validate(columns, partitions, spec) };

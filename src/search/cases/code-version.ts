@@ -44,8 +44,9 @@ export function withoutTestIdentity(version: string): string {
 
 /** Whether a code version is of an earlier release of capcheck. It then can't tell whether the test has changed too. */
 export function isOfEarlierRelease(version: string): boolean {
-  // With numbers of equal width, releases sort as texts do.
-  const releaseOf = (text: string): string => text.split('+')[0]!.replace(/\d+/g, (number) => number.padStart(6, '0'));
+  // With numbers of equal width, releases sort as texts do. The last character puts 1.5.0 after 1.5.0-dev.
+  const releaseOf = (text: string): string =>
+    `${text.split('+')[0]!.replace(/\d+/g, (number) => number.padStart(6, '0'))}~`;
   return releaseOf(version) < releaseOf(readManifest().version);
 }
 

@@ -57,7 +57,7 @@ export class LockManager {
     const { promise, resolve, reject } = Promise.withResolvers();
     const hold = async (): Promise<unknown> => {
       // A request with a signal can still be aborted until the next promise job.
-      if (signal !== undefined) await undefined;
+      if (signal !== undefined) await Promise.resolve();
       signal?.removeEventListener('abort', abort);
       return signal?.aborted ? undefined : callback(lock);
     };

@@ -1,4 +1,5 @@
 import { execFileSync } from 'node:child_process';
+import { runInThisContext } from 'node:vm';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { closed } from '../../../../../src/services/hosts/node/platform/refusals.ts';
 import { GLOBAL_API, listedNames, MODULE_API } from '../../../../../src/support/node-api.ts';
@@ -74,7 +75,7 @@ describe('a simulated process', () => {
   it('has each other member, and gets the real one of a simulated member only if that runs on patches', async () => {
     const members = [...membersOfKind('pure'), ...membersOfKind('simulated')];
     const realOf = (scope: string, name: string) =>
-      Reflect.get(scope.startsWith('node:') ? process.getBuiltinModule(scope)! : (0, eval)(scope), name);
+      Reflect.get(scope.startsWith('node:') ? process.getBuiltinModule(scope)! : runInThisContext(scope), name);
     const isLoadable = ([scope, name]: readonly string[]) =>
       !/domain|^node:(sys|repl|punycode|_tls|ffi|sqlite)/.test(scope!) && !['localStorage', 'fips'].includes(name!);
     const real = new Map(members.filter(isLoadable).map(([scope, name]) => [`${scope} ${name}`, realOf(scope, name)]));
