@@ -1,5 +1,5 @@
 import { stopPromiseLoop } from '../support/endless-loops/promise-loop.ts';
-import { GLOBAL_API, globalNamed, listedNames, membersOf, MODULE_API } from '../support/node-api.ts';
+import { GLOBAL_API, globalNamed, listedNames, apiNamesOf, MODULE_API } from '../support/node-api.ts';
 
 /** Thrown when code inside a run uses a source of nondeterminism, such as a real clock. */
 export class NondeterminismError extends Error {
@@ -34,7 +34,8 @@ function findForbidden(): readonly Member[] {
     if (owner === undefined) continue;
     const pure = listedNames(members, 'pure');
     // A browser has many more globals than Node, which belong to the page.
-    const names = typeof process === 'undefined' ? [...listedNames(members, 'simulated', 'refused')] : membersOf(owner);
+    const names =
+      typeof process === 'undefined' ? [...listedNames(members, 'simulated', 'refused')] : apiNamesOf(owner);
     for (const name of names) if (!pure.has(name)) found.push([owner, name]);
   }
   if (typeof process !== 'undefined') {
@@ -42,7 +43,7 @@ function findForbidden(): readonly Member[] {
     // Its data, such as `env`, stays the same during a run.
     const isFunction = (name: string): boolean =>
       typeof Object.getOwnPropertyDescriptor(process, name)?.value === 'function';
-    for (const name of membersOf(process)) if (!pure.has(name) && isFunction(name)) found.push([process, name]);
+    for (const name of apiNamesOf(process)) if (!pure.has(name) && isFunction(name)) found.push([process, name]);
   }
   // Names with an underscore belong to Node's internals, or to a test runner.
   return found.filter(([, name]) => !KEPT.has(name) && !name.startsWith('_'));

@@ -358,7 +358,7 @@ function isConstant(owner: object, name: string): boolean {
 }
 
 /** The members of one of Node's objects that need an entry. */
-export function membersOf(owner: object): readonly string[] {
+export function apiNamesOf(owner: object): readonly string[] {
   const own = Object.getOwnPropertyNames(owner);
   // The objects of the web platform, such as `navigator`, keep their members on their prototype.
   const names = own.length > 0 ? own : Object.getOwnPropertyNames(Object.getPrototypeOf(owner) ?? {});

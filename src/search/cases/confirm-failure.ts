@@ -46,10 +46,10 @@ export function compareWith(first: CheckedRun, second: Run): CheckedRun {
   const divergence = findDivergence(first.run, second);
   if (divergence === undefined) return { ...first, run: { ...second, trace: second.trace ?? first.run.trace } };
   const events = `first differs among events ${divergence.firstEvent} to ${divergence.lastEvent}`;
-  return markUnreplayable(first, `${events}; ${describeDifference(first.run.history, second.history)}`);
+  return markUnreplayable(first, `${events}; ${describeFirstDifference(first.run.history, second.history)}`);
 }
 
-export function describeDifference(first: History, second: History): string {
+export function describeFirstDifference(first: History, second: History): string {
   const entry = findDifferentEntry(first, second);
   return entry ? `entry ${entry.index} is ${entry.first} here, and ${entry.second} there` : 'its history is the same';
 }

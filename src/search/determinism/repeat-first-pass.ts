@@ -3,7 +3,7 @@ import { requestOf } from '../../definition/plan.ts';
 import { capabilitiesOf, isExact, systemNamed } from '../../definition/systems/look-up.ts';
 import type { System } from '../../definition/systems/system.ts';
 import { findDivergence } from '../../simulation/digest.ts';
-import { describeDifference } from '../cases/confirm-failure.ts';
+import { describeFirstDifference } from '../cases/confirm-failure.ts';
 import type { Executor } from '../executors/executor.ts';
 import { hasFailed, type RunOutcome, type SeedResult } from '../executors/run-batch.ts';
 import { drawPlan } from '../plans/draw-plan.ts';
@@ -21,7 +21,11 @@ function mustRepeat(system: System): boolean {
  *
  * @param repeater performs the second run
  */
-export function repeatingFirstPass(systems: readonly System[], executor: Executor, repeater: Executor = executor): Executor {
+export function repeatingFirstPass(
+  systems: readonly System[],
+  executor: Executor,
+  repeater: Executor = executor,
+): Executor {
   const unproven = new Set(systems.filter(mustRepeat).map(({ name }) => name));
   return {
     ...executor,
@@ -56,7 +60,7 @@ async function repeat(system: System, first: SeedResult, repeater: Executor): Pr
   const { run: one } = await runPlan(system, plan);
   if (one.unreplayable !== undefined) return [hasFailed(second) ? second : { result: first }];
   const { run: other } = await runPlan(system, plan);
-  const entry = one.digest === other.digest ? '' : `; ${describeDifference(one.history, other.history)}`;
+  const entry = one.digest === other.digest ? '' : `; ${describeFirstDifference(one.history, other.history)}`;
   const message =
     `the run does not repeat: a second run of its plan first differs among events ${divergence.firstEvent} to ` +
     `${divergence.lastEvent}${entry}.\nThe code depends on something outside the simulation, such as real randomness ` +

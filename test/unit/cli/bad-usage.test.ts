@@ -214,6 +214,6 @@ test('--help and --version are not errors', async () => {
   expect(await runCliHere('run', '--help')).toMatchObject({ code: 0, err: '' });
   expect(await runCliHere('--version')).toMatchObject({
     code: 0,
-    out: expect.stringMatching(/^\d+\.\d+\.\d+(-rc\.\d+)?\n$/),
+    out: expect.stringMatching(/^\d+\.\d+\.\d+(-dev|-rc\.\d+)?\n$/),
   });
 });

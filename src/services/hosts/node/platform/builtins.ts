@@ -2,7 +2,7 @@ import type * as AsyncHooks from 'node:async_hooks';
 import { createRequire, isBuiltin } from 'node:module';
 import type * as Vm from 'node:vm';
 import { memoized } from '../../../../support/memoized.ts';
-import { membersOf } from '../../../../support/node-api.ts';
+import { apiNamesOf } from '../../../../support/node-api.ts';
 import { HOME } from '../../../definition/nodes/node-implementation.ts';
 import { outside, type ProcessContext } from '../process/context.ts';
 import { createCrypto } from './crypto.ts';
@@ -128,7 +128,7 @@ export const realBuiltin: (name: string) => object = memoized((name: string) =>
 
 /** The exports that are modules too, such as `promises` of `fs`. */
 const submodulesOf = memoized((name: string) =>
-  membersOf(realBuiltin(name)).filter((key) => isBuiltin(`node:${name}/${key}`)),
+  apiNamesOf(realBuiltin(name)).filter((key) => isBuiltin(`node:${name}/${key}`)),
 );
 
 /** A process's version of a built-in module, in which all that it may not use is refused. @param name without `node:` */

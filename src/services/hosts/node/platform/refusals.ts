@@ -1,5 +1,5 @@
 // Closes the platform: replaces each member that the table of Node's API refuses, or lacks, by one that fails the run.
-import { GLOBAL_API, listedNames, membersOf, MODULE_API } from '../../../../support/node-api.ts';
+import { GLOBAL_API, listedNames, apiNamesOf, MODULE_API } from '../../../../support/node-api.ts';
 import { USE_COMMAND } from '../../../definition/nodes/known-packages.ts';
 import { currentProcess, outside, runningProcess } from '../process/context.ts';
 import { defineLazily, variable } from './patch.ts';
@@ -66,7 +66,7 @@ function standIn(name: string, advice: string, real: unknown): unknown {
   function refused(): never {
     refuse(name, advice);
   }
-  for (const key of membersOf(real as object))
+  for (const key of apiNamesOf(real as object))
     defineLazily(refused, key, () => standIn(`${name}.${key}`, advice, readOutside(real as object, key)));
   return refused;
 }
@@ -107,7 +107,7 @@ export function refusalsOf(scope: string, real: object): PropertyDescriptorMap {
     const members = title === scope ? GLOBAL_API[scope] : MODULE_API[title];
     const allowed = listedNames(members, 'pure', 'simulated');
     const listed = listedNames(members, 'refused');
-    const entries = outside(() => membersOf(real))
+    const entries = outside(() => apiNamesOf(real))
       .filter((key) => !allowed.has(key))
       .map((key) => {
         const name = scope === 'globalThis' ? key : `${title.replace('/', '.')}.${key}`;

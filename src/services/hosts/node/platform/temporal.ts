@@ -2,7 +2,7 @@
 import type { ProcessContext } from '../process/context.ts';
 import { stepForClock } from '../process/steps.ts';
 import { type Patch, patchMethod } from './patch.ts';
-import { localeOf, withDefaults, zoneOf } from './time.ts';
+import { localeOf, withLocale, zoneOf } from './time.ts';
 
 function instantOf(process: ProcessContext): Temporal.Instant {
   stepForClock();
@@ -26,7 +26,7 @@ export function temporalPatches(): readonly Patch[] {
     patchMethod(Now, 'plainTimeISO', (process, _real, args) => zonedNow(process, args).toPlainTime()),
     ...[Duration, Instant, PlainDate, PlainDateTime, PlainMonthDay, PlainTime, PlainYearMonth].map(({ prototype }) =>
       patchMethod(prototype, 'toLocaleString', function (process, real, args) {
-        return real.apply(this, withDefaults(process, args));
+        return real.apply(this, withLocale(process, args));
       }),
     ),
     // This class has a time zone of its own, and rejects another.

@@ -75,7 +75,7 @@ function describe(process: ProcessContext, date: Date): [day: string, time: stri
   return [`${weekday} ${month} ${day} ${year}`, `${time} GMT${offset} (${zoneName(process, date.getTime(), 'long')})`];
 }
 
-export function withDefaults(
+export function withLocale(
   process: ProcessContext,
   [locale = localeOf(process), options]: readonly unknown[],
 ): unknown[] {
@@ -121,7 +121,7 @@ const LOCAL_TIME_PATCHES: readonly Patch[] = [
     ...[Number, BigInt].map(({ prototype }): [object, string] => [prototype, '']),
   ].map(([owner, part]) =>
     patchMethod(owner, `toLocale${part}String`, function (process, real, args) {
-      return real.apply(this, withDefaults(process, args));
+      return real.apply(this, withLocale(process, args));
     }),
   ),
   patchMethod(
@@ -134,7 +134,7 @@ const LOCAL_TIME_PATCHES: readonly Patch[] = [
   ...FORMATTERS.map((name) => {
     const complete = (args: unknown[]): unknown[] => {
       const process = currentProcess();
-      return process === undefined ? args : withDefaults(process, args);
+      return process === undefined ? args : withLocale(process, args);
     };
     const patched = new Proxy(Intl[name], {
       apply: (real, _, args): unknown => Reflect.apply(real, undefined, complete(args)),

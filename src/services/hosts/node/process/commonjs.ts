@@ -4,7 +4,7 @@ import RealModule from 'node:module';
 import { basename, delimiter, dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { memoized } from '../../../../support/memoized.ts';
-import { membersOf } from '../../../../support/node-api.ts';
+import { apiNamesOf } from '../../../../support/node-api.ts';
 import { USE_COMMAND } from '../../../definition/nodes/known-packages.ts';
 import { NotSimulatedError } from '../../../definition/tests/service-error.ts';
 import { isPath, resolveModule, TYPESCRIPT_HOOK } from '../../../support/modules/resolve.ts';
@@ -211,7 +211,7 @@ export function createModuleClass(
   };
   Object.assign(Module.prototype as object, methods);
   const exports = copyModule(RealModule, { ...statics, ...THREAD_SETTINGS, Module });
-  for (const key of membersOf(RealModule))
+  for (const key of apiNamesOf(RealModule))
     Object.defineProperty(Module, key, Object.getOwnPropertyDescriptor(exports, key)!);
   return closed('node:module', RealModule, Module);
 }

@@ -16,11 +16,11 @@ function inRealNode(script: string): Record<string, string[]> {
 
 const REAL = inRealNode(`
   import { builtinModules } from 'node:module';
-  import { GLOBAL_API, globalNamed, membersOf } from '${TABLE}';
+  import { GLOBAL_API, globalNamed, apiNamesOf } from '${TABLE}';
   const found = {};
-  for (const scope of Object.keys(GLOBAL_API)) found[scope] = membersOf(globalNamed(scope));
+  for (const scope of Object.keys(GLOBAL_API)) found[scope] = apiNamesOf(globalNamed(scope));
   for (const name of builtinModules.map((each) => each.replace('node:', '')))
-    found['node:' + name] = membersOf(process.getBuiltinModule('node:' + name));
+    found['node:' + name] = apiNamesOf(process.getBuiltinModule('node:' + name));
   console.log(JSON.stringify(found));`);
 
 const membersIn = (scope: string) => (scope.startsWith('node:') ? MODULE_API[scope.slice(5)] : GLOBAL_API[scope]);
