@@ -12,7 +12,7 @@ import { usualField } from './usual-names.ts';
 
 const READ: ReadonlySet<string> = new Set([
   ...FIELDS.filter((name) => !PAYMENT_FIELDS.includes(name)),
-  ...['client', 'sent', 'redirect', 'declarations', 'Input'],
+  ...['client', 'sent', 'redirect', 'uninterrupted', 'declarations', 'Input'],
 ]);
 
 /** These names say where, when or by whom a call was made. */

@@ -4,6 +4,7 @@ import { UnknownNameError } from '../../../support/unknown-name-error.ts';
 import { codecOf, type ValueCodec } from '../../../workloads/padding.ts';
 import type { Completion } from '../../../workloads/planned-operation.ts';
 import type { SocketCounts } from '../nodes/node-implementation.ts';
+import { isUninterrupted } from '../nodes/interleaving.ts';
 import { functionNameOf } from '../tests/call-types.ts';
 import { ServiceError } from '../tests/service-error.ts';
 import { hostsOf, type ResolvedTest } from '../tests/test.ts';
@@ -110,6 +111,8 @@ export class ClientContract {
     const sent = this.#sockets.writes > this.#writesBeforeCall;
     // A function that has timed out is still running, and may yet send its request.
     if (outcome === undefined) return { type: 'info', value, error: 'timeout', ...(sent && { extra: { sent } }) };
+    if (outcome.status === 'fulfilled' && isUninterrupted(outcome.value))
+      return { type: 'ok', value: this.#resultOf(f, value, outcome.value.result), extra: { uninterrupted: true } };
     if (outcome.status === 'fulfilled') {
       const redirect = this.#test.workload.operations[f]!.access === 'read' ? undefined : this.#sockets.redirect;
       const { result, timestamps } = splitTimestamps(outcome.value);

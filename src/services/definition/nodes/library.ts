@@ -6,6 +6,7 @@ import { Refused } from '../clients/client-errors.ts';
 import { functionNameOf } from '../tests/call-types.ts';
 import { InvalidResultError } from '../tests/service-error.ts';
 import type { ClientContext, ClientFunctions } from '../tests/test-definition.ts';
+import { uninterrupted } from './interleaving.ts';
 import { type NodeOptions, nodeProcess, PROCESS_OPTIONS } from './node.ts';
 import { defineNode, type LibraryNode } from './node-definition.ts';
 
@@ -44,11 +45,12 @@ export function library<Exports extends object = object>(
 /** The `client` that calls the functions of a library. Each client stays with one node, which may hold its state. */
 export function libraryClient(
   role: string,
+  count: number,
   operations: readonly string[],
 ): (context: ClientContext) => ClientFunctions<object> {
   return ({ home }) =>
     Object.fromEntries(
-      operations.map(functionNameOf).map((name) => [name, (input: unknown) => call(home(role), name, input)]),
+      operations.map(functionNameOf).map((name) => [name, (input: unknown) => call(home(role), name, input, count)]),
     );
 }
 
@@ -56,20 +58,27 @@ export function libraryClient(
  * Uses `node:http`, because loading and running `fetch` in every client process would take a fifth of a simulated run's
  * time.
  */
-function post(url: string, body: string | undefined): Promise<{ readonly status: number; readonly text: string }> {
+function post(
+  url: string,
+  body: string | undefined,
+): Promise<{ readonly status: number; readonly text: string; readonly alone: unknown }> {
   return new Promise((resolve, reject) => {
     const request = process.getBuiltinModule('node:http').request(url, { method: 'POST' }, (response) => {
       let text = '';
       response.setEncoding('utf8').on('data', (part: string) => (text += part));
-      response.on('error', reject).on('end', () => resolve({ status: response.statusCode!, text }));
+      response
+        .on('error', reject)
+        .on('end', () => resolve({ status: response.statusCode!, text, alone: response.headers['alone'] }));
     });
     request.on('error', reject).end(body);
   });
 }
 
-async function call(host: string, name: string, input: unknown): Promise<unknown> {
-  const { status, text } = await post(`http://${host}:${PORT}/${name}`, JSON.stringify(input));
+async function call(host: string, name: string, input: unknown, count: number): Promise<unknown> {
+  const { status, text, alone } = await post(`http://${host}:${PORT}/${name}`, JSON.stringify(input));
   const output: unknown = text === '' ? undefined : JSON.parse(text);
+  // While a call waits, those on other hosts go on.
+  if (alone === 'at-once' || (alone === 'waited' && count === 1)) return uninterrupted(output);
   if (status === 200) return output;
   if (status === 409) throw new Refused(String(output));
   if (status === 422) throw new InvalidResultError(String(output));

@@ -13,6 +13,7 @@ import type { Workload } from '../../../workloads/workload.ts';
 import { doubtingRedirects } from '../clients/redirected-writes.ts';
 import { LOG_MATCH, LOG_SEARCH, type LogMatch } from '../servers/log-watcher.ts';
 import { noUnexpectedExit } from '../servers/no-unexpected-exit.ts';
+import { whyNotInterleaved } from '../nodes/interleaving.ts';
 import { capGuaranteesOf } from './cap-claim.ts';
 import { capRolesOf } from './cap-options.ts';
 import { DEEP_KINDS, hasDeepSearch } from './deep-search.ts';
@@ -22,6 +23,7 @@ import {
   hasPrograms,
   hostsOf,
   isCluster,
+  librariesOf,
   replicaHostsOf,
   roleOf,
   type ServiceTest,
@@ -136,6 +138,7 @@ export function withAllGuarantees(test: ServiceTest): Workload {
     return { ...workload, observations, guarantees: [exits, vacuousIf(recovery, () => NO_GUARANTEES), ...compared] };
   const others = askedFor(workload.guarantees, guarantees)
     .filter(({ name }) => name !== RECOVERY.name)
-    .map((guarantee) => doubtingRedirects(withoutUnsentEffects(guarantee, singleRequests)));
+    .map((guarantee) => doubtingRedirects(withoutUnsentEffects(guarantee, singleRequests)))
+    .map((guarantee) => (librariesOf(test).length === 0 ? guarantee : vacuousIf(guarantee, whyNotInterleaved)));
   return { ...workload, observations, guarantees: unlessUntested(others, [exits, recovery, ...implied, ...compared]) };
 }

@@ -85,7 +85,8 @@ export function asServiceTest(test: Test): ServiceTest {
     return { ...(test as ServiceTest), workload: { ...workload, atomic, guarantees: [atomicity(atomic)] } };
   }
   if (test.client !== undefined) return { ...(test as ServiceTest), workload };
-  const client = libraryClient(librariesOf(test)[0]!, Object.keys(workload.operations));
+  const role = librariesOf(test)[0]!;
+  const client = libraryClient(role, test.nodes[role]!.count, Object.keys(workload.operations));
   return { singleRequests: true, ...test, workload, client };
 }
 
