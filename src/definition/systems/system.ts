@@ -262,6 +262,8 @@ export interface Runner {
   };
   /** Returns true if the runner can inject this fault kind, or else the reason. Plans use only supported kinds. */
   supports(kind: FaultKind): true | string;
+  /** Whether an unsupported kind could hit the system in production. Runs under its default faults then can't pass. */
+  lacks?(kind: FaultKind): boolean;
   /**
    * Executes the plan's operations and faults. For each fault, record `start-KIND` and `stop-KIND` entries with the
    * process `nemesis` and the value `{ fault: id }`. A fault without these entries counts as skipped.

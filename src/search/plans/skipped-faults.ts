@@ -7,7 +7,9 @@ import type { Plan } from '../../definition/plan.ts';
 import { capabilitiesOf, presetNamed, whyUnsupported } from '../../definition/systems/look-up.ts';
 import type { System } from '../../definition/systems/system.ts';
 import { faultIntervals, recordedGrudge, recordedMiss } from '../../history/fault-intervals.ts';
-import { countOf } from '../../history/text/plain-text.ts';
+import { countOf, listText } from '../../history/text/plain-text.ts';
+import { exclusionOf } from '../../nemesis/exclusions.ts';
+import { DEFAULT_PRESET } from '../../nemesis/fault-names.ts';
 import { definitionOf, type Fault, type FaultKind, isCallFault, isDiskDamage } from '../../nemesis/faults/catalogue.ts';
 import { isCustomKind } from '../../nemesis/faults/custom.ts';
 import { canCutLinks, NO_LINK_CUT } from '../../nemesis/faults/partition.ts';
@@ -67,8 +69,16 @@ export function withSkippedFaults(system: System, { run, result }: CheckedRun): 
     ...(skipped.length > 0 && { skippedFaults: skipped }),
     ...(steps.length > 0 && { caveats: [...(result.claimResult.caveats ?? []), ...steps] }),
   };
-  const reason = unfinished ?? (isUntested ? NO_FAULT : undefined);
+  const reason = unfinished ?? (isUntested ? NO_FAULT : whyDefaultsLack(system, run.plan, skipped));
   return { run, result: { ...result, claimResult: reason ? untestedResult(claimResult, reason) : claimResult } };
+}
+
+/** Nobody chose the default faults, so a note that one is missing would not be read. */
+function whyDefaultsLack(system: System, { preset }: Plan, skipped: readonly SkippedFault[]): string | undefined {
+  const lacking = skipped.map(({ kind }) => kind as FaultKind).filter((kind) => system.runner.lacks?.(kind) === true);
+  if (preset !== DEFAULT_PRESET || lacking.length === 0) return undefined;
+  const names = [DEFAULT_PRESET, ...lacking.map(exclusionOf)].join();
+  return `${listText(lacking)} could not be injected. To test without, pass --faults ${names}`;
 }
 
 /** Notes on scenario steps that had no effect, even though another step of the same kind did. */

@@ -337,6 +337,8 @@ function maelstromRunner(programs: readonly OpenedProgram[], definition: RunDefi
       definition.options.nodes.length === 1 && LINK_KINDS.includes(kind)
         ? 'a single node has no links'
         : (whyEngineIgnores(programs, kind) ?? supportsForRealCode(kind)),
+    // A live run is known to have only the faults of real processes.
+    lacks: (kind) => overrides.isLive !== true && whyEngineIgnores(programs, kind) !== undefined,
     run,
     tryOut(plan, context) {
       // Only turns depend on the length of a run. The deep search has an ending in which the faults last.
