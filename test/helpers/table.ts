@@ -42,9 +42,10 @@ export function testCells(cells: readonly Cell[], correctSeeds: string, flags: r
       const hasBug = variant === 'bug';
       const [model, modelBug, modelGuarantee] = ROWS[row].model;
       const guarantee = column === 'model' ? modelGuarantee : ROWS[row].guarantee;
+      // A model's invariants would find its bug first, so ask for the guarantee alone.
       const subject =
         column === 'model'
-          ? [model, ...(hasBug ? ['--variant', modelBug] : [])]
+          ? [model, ...(hasBug ? ['--variant', modelBug, '--guarantee', guarantee] : [])]
           : [FILE, '--variant', `${row}-${column}-${variant}`];
       const search = ['--seeds', hasBug ? BUG_SEEDS : correctSeeds, '--bail', '--no-shrink', '--workers', '1'];
       const { code, out, err } = await runBuiltCli(['run', ...subject, ...search, '--verbose', ...flags], {

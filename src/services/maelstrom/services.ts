@@ -67,7 +67,7 @@ function addService(simulation: Simulation, wire: Wire, id: string, create: (hos
           wire.send(host, envelopeOf(id, envelope.src, { ...body, in_reply_to: requestId }));
         if (reply === undefined)
           send(errorBody('not-supported', `${id} does not support the type ${canonicalText(type)}`));
-        else if (Symbol.iterator in reply) host.spawn('request', sendResult(reply as Task<Body>, send));
+        else if (Symbol.iterator in reply) host.spawn('request', sendResult(reply, send));
         else send(reply);
       },
     };
