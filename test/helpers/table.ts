@@ -32,10 +32,14 @@ export const OTHER_CELLS: readonly Cell[] = (Object.keys(ROWS) as Cell[0][])
   .filter((cell) => !MAIN_CELLS.some((main) => main.join() === cell.join()));
 
 /** Enough for every bug. The search stops at the first failure. */
-const BUG_SEEDS = '1..200';
+const BUG_RUNS = 200;
 
-/** @param correctSeeds the runs in which a correct service must exercise its guarantee, and keep all others */
-export function testCells(cells: readonly Cell[], correctSeeds: string, flags: readonly string[] = []): void {
+/** @param correctRuns the number of runs in which a correct system must exercise its guarantee, and keep all others */
+export function testCells(
+  cells: readonly Cell[],
+  correctRuns: (column: Cell[1]) => number,
+  flags: readonly string[] = [],
+): void {
   for (const [row, column] of cells)
     test.for(['correct', 'bug'] as const)(`${row} as ${column}: %s`, async (variant, context) => {
       if (column === 'maelstrom-python' || column === 'command') requirePrograms(context, ['python3'], 'run');
@@ -47,7 +51,14 @@ export function testCells(cells: readonly Cell[], correctSeeds: string, flags: r
         column === 'model'
           ? [model, ...(hasBug ? ['--variant', modelBug, '--guarantee', guarantee] : [])]
           : [FILE, '--variant', `${row}-${column}-${variant}`];
-      const search = ['--seeds', hasBug ? BUG_SEEDS : correctSeeds, '--bail', '--no-shrink', '--workers', '1'];
+      const search = [
+        '--seeds',
+        `1..${hasBug ? BUG_RUNS : correctRuns(column)}`,
+        '--bail',
+        '--no-shrink',
+        '--workers',
+        '1',
+      ];
       const { code, out, err } = await runBuiltCli(['run', ...subject, ...search, '--verbose', ...flags], {
         cwd: temporaryFolder(context.onTestFinished),
         signal: context.signal,

@@ -4,7 +4,7 @@ import { MAIN_CELLS, testCells } from '../helpers/table.ts';
 
 const SHORT = ['--ops', '40'];
 
-testCells(MAIN_CELLS, '1', SHORT);
+testCells(MAIN_CELLS, () => 1, SHORT);
 
 test.for([
   ['client-without-timestamps', /txn returned no \w+Timestamp; return withTimestamps.*exit 254/s],
