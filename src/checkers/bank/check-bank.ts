@@ -165,7 +165,11 @@ export function checkBank(history: History, options: BankOptions = {}): Verdict 
   const anomalies = findings.all();
   const isCompared = balanced.length >= (stated === undefined ? 2 : 1);
   if (anomalies.length === 0 && !(isCompared && hasMoved(bank, snapshots)))
-    return { verdict: 'vacuous', exercised, reason: 'balances were not read twice, or nothing was transferred' };
+    return {
+      verdict: 'vacuous',
+      exercised,
+      reason: 'balances were not read twice, or nothing was transferred before the last read',
+    };
   const isTotalKnown = stated !== undefined || balanced.some((read) => isOpening(read, bank));
   if (anomalies.length === 0 && !isTotalKnown)
     return {
@@ -189,10 +193,12 @@ export function checkBank(history: History, options: BankOptions = {}): Verdict 
   ]);
 }
 
-function hasMoved({ transfers }: BankHistory, [first, ...later]: readonly Balances[]): boolean {
+function hasMoved({ transfers, reads }: BankHistory, [first, ...later]: readonly Balances[]): boolean {
   const differs = (balances: Balances): boolean =>
     [...balances].some(([account, balance]) => balance !== (first!.get(account) ?? 0));
-  return transfers.some(({ outcome }) => outcome === 'ok') || (transfers.length > 0 && later.some(differs));
+  const lastRead = reads.at(-1)?.completedAt ?? -Infinity;
+  const isReadable = transfers.some(({ outcome, invokedAt }) => outcome === 'ok' && invokedAt < lastRead);
+  return isReadable || (transfers.length > 0 && later.some(differs));
 }
 
 /**

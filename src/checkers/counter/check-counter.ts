@@ -116,6 +116,8 @@ class CounterCheck implements IncrementalCheck {
   #checkedBacklog = MIN_BACKLOG;
   #additions = 0;
   #reads = 0;
+  /** Whether an addition has begun that will be acknowledged, and whether a read could have shown one. */
+  #isAdded = false;
   #hasEffect = false;
 
   constructor(eventual: boolean, options: FinalReadOptions) {
@@ -176,7 +178,7 @@ class CounterCheck implements IncrementalCheck {
     return verdictOf(
       anomalies,
       { additions: this.#additions, reads: this.#reads },
-      this.#reads === 0 ? noRead : this.#hasEffect ? undefined : 'nothing was added',
+      this.#reads === 0 ? noRead : this.#hasEffect ? undefined : 'nothing was added before a read',
     );
   }
 
@@ -221,7 +223,7 @@ class CounterCheck implements IncrementalCheck {
     if (call.completion !== undefined) this.#adding += isCompletion ? -1 : 1;
     this.#lastEffect = (isCompletion ? resultOf(call) : call.invoke).index;
     this.#firstFinal = undefined;
-    this.#hasEffect ||= call.outcome === 'ok';
+    this.#isAdded ||= call.outcome === 'ok';
   }
 
   #check(read: BoundedRead, isFinal: boolean): void {
@@ -231,7 +233,7 @@ class CounterCheck implements IncrementalCheck {
     this.#reads++;
     this.#lastChecked = Math.max(this.#lastChecked, call.invoke.index);
     this.#anomalies.push(...anomalies);
-    this.#hasEffect ||= sumIn(resultOf(call)) !== 0;
+    this.#hasEffect ||= this.#isAdded || sumIn(resultOf(call)) !== 0;
     if (!isFinal || anomalies.length > 0 || this.#adding > 0 || call.invoke.index < this.#lastEffect) return;
     const first = (this.#firstFinal ??= call);
     if (sumIn(resultOf(first)) === sumIn(resultOf(call))) return;

@@ -7,7 +7,7 @@ import type { FoundViolation } from './explain/counterexample.ts';
 export interface Evidence {
   /** Whether any result could have been wrong (see `Spec.minCallsToFail`). */
   readonly canBreak: boolean;
-  /** Whether any update is known to have taken effect. If not, even a store that drops every update would pass. */
+  /** Whether a result shows an update, or could have. If not, even a store that drops every update would pass. */
   readonly hasEffect: boolean;
   /** One entry for each part of the history. */
   readonly kinds: readonly KindsByOutcome[];

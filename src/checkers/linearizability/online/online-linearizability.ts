@@ -8,7 +8,8 @@ import { findInvalidValue, hasUncheckedResult, requireUniformKeys } from '../../
 import { neverSucceeded, noOutcomes } from '../../core/operations/outcomes-by-kind.ts';
 import { type Exercised, type Verdict, type Violated, withoutCertificate } from '../../core/verdict.ts';
 import { budgetsOf } from '../budgets.ts';
-import { checkLinearizability, showsEffect, verdictOn } from '../check-linearizability.ts';
+import { checkLinearizability, isBlind, showsEffect, verdictOn } from '../check-linearizability.ts';
+import type { Call } from '../spec.ts';
 import { noteOtherError, rejectedName, rejectionFinder } from '../rejections.ts';
 import { isExtraOperation, swappingWrite } from '../specs/extra-operations.ts';
 import { isDefaultInitial } from '../states.ts';
@@ -64,6 +65,8 @@ class LinearizabilityCheck implements IncrementalCheck {
   readonly #kinds = noOutcomes();
   #canBreak = false;
   #hasEffect = false;
+  /** For each object, until some result could show an update. */
+  readonly #unshown = new Map<number, { firstWrite: number; lastResult: number }>();
   #hasWrite = false;
   #violation: Violated | undefined;
 
@@ -318,7 +321,7 @@ class LinearizabilityCheck implements IncrementalCheck {
     const { spec, initial } = this.#rules;
     const repeated = spec.repeating?.[call.f];
     const single = repeated === undefined ? call : { ...call, f: repeated, result: [call.result].flat()[0] ?? null };
-    this.#hasEffect ||= showsEffect(spec, initial, single);
+    if (!this.#hasEffect) this.#noteEffect(call, single);
     if (this.#canBreak) return;
     const before = { completed: isDefaultInitial(spec, initial) ? 0 : 1, needed: Infinity };
     const evidence = this.#evidence.get(call.object) ?? before;
@@ -326,6 +329,17 @@ class LinearizabilityCheck implements IncrementalCheck {
     this.#canBreak = evidence.needed <= ++evidence.completed;
     if (this.#canBreak) this.#evidence.clear();
     else this.#evidence.set(call.object, evidence);
+  }
+
+  /** See `hasVisibleEffect`. */
+  #noteEffect({ object, invocation }: TrackedCall, call: Call): void {
+    const { spec, initial } = this.#rules;
+    const seen = this.#unshown.getOrInsert(object, { firstWrite: Infinity, lastResult: -Infinity });
+    const isEffective = showsEffect(spec, initial, call);
+    if (!isBlind(spec, call)) seen.lastResult = isEffective ? Infinity : invocation.completion!.index;
+    else if (isEffective) seen.firstWrite = Math.min(seen.firstWrite, invocation.invoke.index);
+    this.#hasEffect = seen.lastResult === Infinity || seen.lastResult > seen.firstWrite;
+    if (this.#hasEffect) this.#unshown.clear();
   }
 
   /**

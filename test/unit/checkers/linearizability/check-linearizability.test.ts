@@ -148,7 +148,7 @@ describe('checkLinearizability', () => {
   });
 
   test('accepts another initial state', () => {
-    const history = historyOf('0 invoke read', '0 ok read 0', '0 invoke write 1', '0 ok write 1');
+    const history = historyOf('0 invoke read', '1 invoke write 1', '0 ok read 0', '1 ok write 1');
     expect(checkLinearizability(history, { spec: 'register', initial: 0 }).verdict).toBe('holds');
     expect(checkLinearizability(history, { spec: 'register' }).verdict).toBe('violated');
   });

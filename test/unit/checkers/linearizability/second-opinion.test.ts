@@ -34,7 +34,7 @@ test('each object has its own order', () => {
 });
 
 test('accepts another initial state', () => {
-  const history = historyOf(...calls('read x 5', 'write x 1'));
+  const history = historyOf(...calls('read x 5', 'write x 1', 'read x 1'));
   expect(checkWithPorcupine(history, options).verdict.verdict).toBe('violated');
   expect(checkWithPorcupine(history, { ...options, initial: 5 }).verdict.verdict).toBe('holds');
 });

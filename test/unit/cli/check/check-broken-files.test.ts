@@ -244,7 +244,7 @@ describe('other rejections and hints', () => {
   });
 
   test('a wrong first response gets a hint about the initial state', async () => {
-    const zero = linesOf('0 invoke read', '0 ok read 0') + written;
+    const zero = linesOf('0 invoke read', '0 ok read 0') + written + linesOf('0 invoke read', '0 ok read 1');
     const { code, out } = await checkContent('h.jsonl', zero, '--spec', 'register');
     expect(code).toBe(1);
     expect(out).toContain('    hint: this was read before any update succeeded: if the initial state is not null');

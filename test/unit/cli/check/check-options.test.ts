@@ -97,13 +97,15 @@ describe.each([[[]], [['--checker', 'porcupine']]])('--spec with %j', (engine) =
       '0 ok write ["x",1]',
       '0 invoke read ["y",null]',
       '0 ok read ["y",null]',
+      '0 invoke read ["x",null]',
+      '0 ok read ["x",1]',
     );
     expect((await ask(pairs, '--spec', 'register')).code).toBe(1);
     expect((await ask(pairs, '--spec', 'register', '--independent')).code).toBe(0);
   });
 
   test('--initial is the state before the first operation', async () => {
-    const zero = linesOf('0 invoke read', '0 ok read 0', '0 invoke write 1', '0 ok write 1');
+    const zero = linesOf('0 invoke read', '1 invoke write 1', '0 ok read 0', '1 ok write 1');
     expect((await ask(zero, '--spec', 'register')).code).toBe(1);
     expect((await ask(zero, '--spec', 'register', '--initial', '0')).code).toBe(0);
   });

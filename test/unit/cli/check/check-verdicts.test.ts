@@ -49,6 +49,10 @@ describe('verdicts', () => {
     ['transactions of which no write succeeded', '--isolation serializable', "0 txn [['w','x',1]] info; 1 txn [['r','x',null]]", 'vacuous'],
     ['appends of which none succeeded', '--isolation serializable', "0 txn [['append','x',1]] fail; 1 txn [['r','x',null]] [['r','x',[]]]", 'vacuous'],
     ['a counter to which nothing was added', '--workload counter', '0 add 1 info; 1 read null 0', 'vacuous'],
+    ['a counter that is read only at first', '--workload counter', '1 read null 0; 0 add 1', 'vacuous'],
+    ['a register that is read only at first', '--workload register', '1 read null null; 0 write 1', 'vacuous'],
+    ['reads of other keys than were written', '--workload lin-kv', "0 write ['a',1]; 1 read ['b',null] ['b',null]", 'vacuous'],
+    ['a bank that is read only at first', '--workload bank --total 10', "0 read null {'a':5,'b':5}; 0 transfer {'from':'a','to':'b','amount':2}", 'vacuous'],
     ['a bank in which nothing moved', '--workload bank', "0 read null {'a':5,'b':5}; 0 transfer {'from':'a','to':'b','amount':2} info; 1 read null {'a':5,'b':5}", 'vacuous'],
     ['a write of unknown outcome that was read', '--isolation serializable', "0 txn [['w','x',1]] info; 1 txn [['r','x',null]] [['r','x',1]]", 'holds'],
   ])('%s (%s)', async (_name, flags, history, verdict) => {

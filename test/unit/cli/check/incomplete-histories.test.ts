@@ -35,7 +35,9 @@ test('a last line of history.txt that may be truncated is named', async () => {
 
 test.each(['--workload', '--spec'])('%s counter reads null as 0', async (flag) => {
   const [absent, added] = [linesOf('0 invoke read', '0 ok read'), linesOf('0 invoke add 1', '0 ok add 1')];
-  expect((await checkContent('h.jsonl', absent + added, flag, 'counter')).code).toBe(0);
+  expect(
+    (await checkContent('h.jsonl', absent + added + linesOf('0 invoke read', '0 ok read 1'), flag, 'counter')).code,
+  ).toBe(0);
   expect((await checkContent('h.jsonl', added + absent, flag, 'counter')).code).toBe(1);
 });
 
