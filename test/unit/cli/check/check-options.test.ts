@@ -97,11 +97,10 @@ describe.each([[[]], [['--checker', 'porcupine']]])('--spec with %j', (engine) =
       '0 ok write ["x",1]',
       '0 invoke read ["y",null]',
       '0 ok read ["y",null]',
-      '0 invoke read ["x",null]',
-      '0 ok read ["x",1]',
     );
     expect((await ask(pairs, '--spec', 'register')).code).toBe(1);
-    expect((await ask(pairs, '--spec', 'register', '--independent')).code).toBe(0);
+    const read = linesOf('0 invoke read ["x",null]', '0 ok read ["x",1]');
+    expect((await ask(pairs + read, '--spec', 'register', '--independent')).code).toBe(0);
   });
 
   test('--initial is the state before the first operation', async () => {
