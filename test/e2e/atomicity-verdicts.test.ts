@@ -9,7 +9,12 @@ test.for([
   ['dies', /api died by itself with code 1.*exit 1/s],
   ['cache-with-reset', /atomicity +holds.*exit 0/s],
   ['shared-connection', /^(?=.*addUnlocked in count)(?=.*renew in until)(?=.*extend in pass).*exit 1/s],
+  ['short-key', /limit \+ limit: wrong value in recent.*exit 1/s],
+  ['atomic-short-key', /atomicity +holds.*exit 0/s],
+  ['key-in-header', /add interrupted: repeated write in count.*exit 1/s],
   ...fullOnly([
+    ['key-in-body', /add interrupted: repeated write in count.*exit 1/s],
+    ['new-keys', /atomicity +holds.*a retry without an idempotency key.*exit 0/s],
     ['one-mutex', /atomicity +holds.*handled one at a time.*exit 0/s],
     ['two-mutexes', /lost-update.*exit 1/s],
   ]),

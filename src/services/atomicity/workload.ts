@@ -31,6 +31,7 @@ export interface AtomicOperations extends Accepted {
   readonly operations: Readonly<Record<string, AtomicOperation>>;
   readonly readers: readonly string[];
   readonly final: readonly string[];
+  readonly idempotent: readonly string[];
   readonly queues: readonly JobQueue[];
   readonly reset?: AtomicOperation;
   readonly repairMillis?: number;
@@ -53,6 +54,8 @@ export interface AtomicOptions<Name extends string = string, Setup = Untyped> {
   readonly failOnWarnings?: boolean;
   /** The operations to send at the end of each trial, so that invariants can read their replies with `final()`. */
   readonly final?: readonly Name[];
+  /** Operations whose retry must not repeat a write. One that sends an idempotency key with `http` needs no entry. */
+  readonly idempotent?: readonly Name[];
   /** Job queues that capcheck does not detect automatically. If an entry matches nothing, the verdict is `unknown`. */
   readonly queues?: readonly JobQueue[];
   /** Read-only operations that don't use `http.get`. Other operations that never change data count as untested. */
@@ -104,15 +107,16 @@ export function atomic<Name extends string, Setup = Untyped>(
     accept: is.listOf(is.anything),
     failOnWarnings: is.boolean,
     final: is.strings,
+    idempotent: is.strings,
     queues: is.listOf(is.anything),
     readers: is.strings,
     reset: is.function,
     repairMillis: is.positiveInteger,
     untestedTimers: is.strings,
   });
-  const { accept = [], final = [], queues = [], readers = [], untestedTimers = [] } = options;
+  const { accept = [], final = [], idempotent = [], queues = [], readers = [], untestedTimers = [] } = options;
   const { failOnWarnings = false, reset, repairMillis } = options;
-  for (const name of [...readers, ...final]) parseName('operation', name, names);
+  for (const name of [...readers, ...final, ...idempotent]) parseName('operation', name, names);
   for (const [i, entry] of accept.entries()) {
     checkEntry(`accept[${i}] of workloads.atomic()`, entry);
     for (const name of entry.operations ?? []) parseName('operation', name, names);
@@ -126,6 +130,7 @@ export function atomic<Name extends string, Setup = Untyped>(
       accept,
       failOnWarnings,
       final,
+      idempotent,
       readers,
       untestedTimers,
       queues: queues.map((queue, i) => completeQueue(`queues[${i}] of workloads.atomic()`, queue)),

@@ -242,6 +242,25 @@ export function testRedis(engine: 'embedded' | 'server'): void {
     expect(result).toEqual([['hash', 'lease', 'set', 'sorted', 'stream'], START_MILLIS + 60_000, [255], 'inf', 1]);
   });
 
+  it('restores libraries of functions after a crash', async () => {
+    const { result } = await runClient(
+      { cache: await cacheWith({ persistence: 'everysec' }) },
+      async (load) => {
+        const client = await connectRedis(load);
+        for (const name of ['kept', 'deleted'])
+          await client.function(
+            'LOAD',
+            `#!lua name=${name}\nredis.register_function('${name}', function() return 7 end)`,
+          );
+        await client.function('DELETE', 'deleted');
+        await until(3000);
+        return Promise.all(['kept', 'deleted'].map((name) => client.fcall(name, 0).catch(() => 'missing')));
+      },
+      { at: { 1000: crash, 2000: on('cache', 'restart') }, untilMs: 5000 },
+    );
+    expect(result).toEqual([7, 'missing']);
+  });
+
   it('loses an acknowledged write in a failover only if the replica lags', async () => {
     const link = (method: 'beginCut' | 'endCut') => (simulation: Simulation) =>
       simulation.kernel.network[method]('cache', 'standby');

@@ -4,8 +4,6 @@ import type { JobQueue } from '../../../src/services/atomicity/queues/job-queue.
 import type { Statement, ToyConnection } from './connection.ts';
 import { JOB_TABLE } from './database.ts';
 
-const RETRY_MILLIS = 1_000;
-
 export const TOY_QUEUE: JobQueue = {
   name: 'toy',
   prefix: 'queue_',
@@ -29,10 +27,10 @@ const TAKE = bookkeeping('TAKE', 'wait', async (store, session) => {
   }
 });
 
-/** Runs one job at a time, forever. A job that throws is tried again after a second, if it has retries left. */
+/** Runs one job at a time, forever. A job that throws is tried again after `retryMillis`, if it has retries left. */
 export async function work(
   connection: ToyConnection,
-  retries: number,
+  { retries = 0, retryMillis = 1_000 }: { readonly retries?: number; readonly retryMillis?: number },
   perform: (job: string, data: unknown) => Promise<unknown>,
 ): Promise<never> {
   const mark = (id: unknown, values: Row | null): Promise<unknown> =>
@@ -50,7 +48,7 @@ export async function work(
       const isRetried = Number(failures) < retries;
       await mark(id, { state: isRetried ? 'retrying' : 'failed', failures: Number(failures) + 1 });
       if (!isRetried) continue;
-      await new Promise((resolve) => setTimeout(resolve, RETRY_MILLIS));
+      await new Promise((resolve) => setTimeout(resolve, retryMillis));
       await mark(id, { state: 'waiting' });
     }
   }

@@ -18,6 +18,8 @@ export interface Toy {
   readonly jobs?: Readonly<Record<string, (context: ToyContext, data: Untyped) => Promise<unknown>>>;
   /** How often the queue repeats a job that throws. Default: 0. */
   readonly retries?: number;
+  /** How long the queue waits before each retry. Default: 1,000. */
+  readonly retryMillis?: number;
   /** Each function runs in its own loop, with `POLL_MILLIS` between two rounds. */
   readonly pollers?: readonly ((context: ToyContext) => Promise<unknown>)[];
   /** The number of jobs that can run at once. Default: 2. */
@@ -62,14 +64,12 @@ export function refuse(status: number, message = 'refused'): never {
 
 /** Starts a toy's workers and pollers, and returns the context of its requests. */
 export function startToy(toy: Toy, world: World): ToyContext {
-  const { jobs, pollers = [], workers = 2, retries = 0, hasOneHost } = toy;
+  const { jobs, pollers = [], workers = 2, hasOneHost } = toy;
   const api = contextOn('api', toy, world);
   const host = hasOneHost ? 'api' : 'worker';
   const context = hasOneHost ? api : contextOn(host, toy, world);
   for (let i = 0; jobs !== undefined && i < workers; i++)
-    void work(new ToyConnection(world.calls, world.store, host, 'db'), retries, (job, data) =>
-      jobs[job]!(context, data),
-    );
+    void work(new ToyConnection(world.calls, world.store, host, 'db'), toy, (job, data) => jobs[job]!(context, data));
   for (const poll of pollers) void repeat(() => poll(context));
   return api;
 }

@@ -159,7 +159,8 @@ class Suspects {
     const held = experiment.steps.find(({ until }) => until !== undefined);
     // Each operation needs its own idempotency key, but an invariant or a job fails in every order that leads there.
     if (kind === 'broken-invariant' || kind === 'failed-job') return `${kind} ${placesOf(main).join()}`;
-    if (kind === 'repeated-effect') return `${nameExperiment(experiment)} repeats ${placesOf(main).join()}`;
+    if (kind === 'repeated-effect' || (kind === 'repeated-write' && first === undefined))
+      return `${nameExperiment(experiment)} repeats ${placesOf(main).join()}`;
     if (main.every(isInTimestamp)) return `stale ${placesOf(main).join()}`;
     if (kind === 'lost-update')
       return `${this.#handlerOf(trial, last!.actor)} overwrites ${last!.writes.join()} after ${first!.name}`;

@@ -8,6 +8,7 @@ import { type Experiment, isRequest, ordersAlone } from './experiment.ts';
 import { isExtraEffectOfJob } from './lost-calls.ts';
 import { areAlike } from './masks.ts';
 import { cellAfter, type MaskedRow } from './outcome.ts';
+import { ignoresKey } from './retries.ts';
 import type { Specification, TrialComparison } from './specification.ts';
 import type { Trial, TrialCall } from './trial.ts';
 
@@ -39,6 +40,7 @@ export function classify(comparison: TrialComparison, specification: Specificati
   const { table } = data[0]!;
   if (isExtraEffectOfJob(comparison) && serial.changes.some((change) => change.table === table))
     return { kind: 'repeated-effect', table, calls: [] };
+  if (ignoresKey(comparison)) return { kind: 'repeated-write', calls: [] };
   const log = new CallLog(calls);
   const found =
     experiment.kind === 'race'

@@ -6,6 +6,7 @@ import { isRequest, operationsOf } from './experiment.ts';
 import type { Finding } from './findings.ts';
 import { isExtraEffectOfJob, isLostEffect, lostCallOfJob, mayBeSkippedNumber } from './lost-calls.ts';
 import { cellAfter } from './outcome.ts';
+import { ignoresKey } from './retries.ts';
 
 /** Returns a sentence with the line of code that accepts a finding, if a correct service may have that finding. */
 export function declarationFor(finding: Finding): string | undefined {
@@ -23,6 +24,8 @@ export function declarationFor(finding: Finding): string | undefined {
     return `If the effect must happen only once, send it with an id that the receiver remembers (an idempotency key). If one more ${places} is harmless, add ${entries('may be repeated')} to "accept".`;
   if (mayBeSkippedNumber(finding))
     return `If the retry only skipped a number, and ${places} hold no amounts, add ${entries('may have gaps')} to "accept".`;
+  if (ignoresKey(finding))
+    return `The request is idempotent, so its retry must not write again. If ${places} may record every attempt, add ${entries('records every attempt')} to "accept".`;
   const [skip] = specification.unacceptedSkipsIn(trial);
   // A skip explains a lost update only if the stale read is the lock or the skip itself.
   if (

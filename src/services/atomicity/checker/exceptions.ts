@@ -132,11 +132,30 @@ export const EXCEPTIONS: readonly Exception[] = [
       actors.some(({ ranOnTimer }) => ranOnTimer) &&
       actors.every(({ ranOnTimer, accesses }) => ranOnTimer ?? !accesses.some(({ writes }) => includes(writes, table))),
   },
+  {
+    name: 'a job was retried beside a poller that keeps changing data',
+    allowsDifference: (difference, { trial, service }) =>
+      trial.experiment.checksOnlyRepeats === true && !showsRepeat(difference, trial, service.tablesChangedWhileIdle),
+  },
 ];
 
 /** The exception that allows a difference, if any. */
 export function exceptionFor(difference: Difference, context: Context): Exception | undefined {
   return EXCEPTIONS.find(({ allowsDifference }) => allowsDifference?.(difference, context));
+}
+
+/** Whether a difference shows repeated work, rather than a later state of the tables that pollers keep changing. */
+function showsRepeat({ table, damage, actual }: Difference, trial: Trial, changing: readonly string[]): boolean {
+  if (changing.includes(table)) return false;
+  if (damage !== 'wrong-value') return damage === 'extra-row';
+  const log = new CallLog(trial.calls ?? []);
+  const statements = trial.actors.flatMap((_, position) => log.writesOf(position, table)).map(({ text }) => text);
+  if (new Set(statements).size < statements.length) return true;
+  // Otherwise, the retry may just have stored a newer value from one of those tables.
+  const { accesses } = trial.actors[faultOf(trial.experiment)!.actor]!;
+  const isRead = (one: string): boolean =>
+    accesses.some(({ reads, writes }) => includes(reads, one) && !includes(writes, one));
+  return actual!.identity !== undefined && !changing.some(isRead);
 }
 
 /** Conflicts may be left out of the order, like aborted transactions. A thrown `Refused` (no status) counts too. */
@@ -230,7 +249,7 @@ function isUndoneWork({ table, column, actual }: Difference, trial: Trial, seria
     !claim.includes(call) &&
     planned.some(({ name }) => name === call.name) &&
     serial.changes.some((change) => includes(call.writes, change.table) && !isQueue(change.table, claim));
-  if (isClaimFinal(trial, lost, planned)) return false;
+  if (isClaimFinal(trial, lost, planned) || hidesFailure(trial, lost, serial)) return false;
   const isListed = trial.changes.some((change) => mayBeInterruptedJob(change, serial));
   if (!isListed && new CallLog(trial.calls!).writesOf(lost.actor).some(isWork)) return false;
   // An error handler may record the failure, but not compensate for work that was never done.
@@ -241,6 +260,17 @@ function isUndoneWork({ table, column, actual }: Difference, trial: Trial, seria
     isJob(actor) ? actor.accesses.flatMap(({ writes }) => writes) : [],
   );
   return includes(written, table) || written.includes('*');
+}
+
+/**
+ * Whether a job told its queue that it succeeded, and recorded its failure nowhere else. A job with an effect is judged
+ * by the loss of that effect instead, which may be declared.
+ */
+function hidesFailure({ actors, changes, calls }: Trial, lost: TrialCall, serial: Trial): boolean {
+  const job = actors[lost.actor]!;
+  if (!job.isTracked || serial.actors.some((one) => kindOf(one) === kindOf(job) && one.hasEffects)) return false;
+  const isQueued = changes.some(({ table, after }) => table.startsWith(JOBS) && after !== null);
+  return !isQueued && new CallLog(calls!).writesOf(lost.actor).every(({ turn }) => turn <= lost.turn);
 }
 
 /** Whether a job committed a claim that also marks its work as done, so that nothing shows the work to be missing. */

@@ -62,6 +62,8 @@ export interface Experiment {
   readonly steps: readonly ScheduleStep[];
   /** If set, this much time passes at the end, during which all background work runs. */
   readonly repairMillis?: number;
+  /** Set if pollers change the job's tables during the repair time, so that only repeated work can be recognized. */
+  readonly checksOnlyRepeats?: true;
   /** An actor's concurrent branches, as in `Promise.all`, run one after the other unless they are `interleaved`. */
   readonly branches?: 'reversed' | 'interleaved';
   /** Set if the services are restarted first. */

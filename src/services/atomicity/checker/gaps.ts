@@ -1,4 +1,5 @@
 // Coverage gaps: reasons why a run without findings still does not demonstrate atomicity.
+import { canonicalText } from '../../../history/canonical.ts';
 import { covers } from './accept.ts';
 import type { CopyAnalysis, TestAnalysis } from './analysis.ts';
 import { combinationsOf } from './combinations.ts';
@@ -139,7 +140,12 @@ function describeUnconfirmed({ different, findings, specification }: CopyAnalysi
 }
 
 function describeAwaitedRetries({ compared }: CopyAnalysis): readonly string[] {
+  const faultIn = ({ experiment }: Trial): string => canonicalText([experiment.actors, experiment.steps]);
+  const waitedFor = new Set(
+    compared.flatMap(({ trial }) => (trial.experiment.checksOnlyRepeats ? faultIn(trial) : [])),
+  );
   return compared
+    .filter(({ trial }) => trial.experiment.checksOnlyRepeats ?? !waitedFor.has(faultIn(trial)))
     .filter(({ trial, serial }) => awaitsRetry(trial, serial))
     .map(
       ({ trial }) =>

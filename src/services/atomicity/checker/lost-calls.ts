@@ -6,7 +6,7 @@ import { faultOf, isJob } from './experiment.ts';
 import { JOBS, repliesOf, type Trial, type TrialCall } from './trial.ts';
 
 /** See `TrialComparison`. */
-interface Mismatch {
+export interface Mismatch {
   readonly trial: Trial;
   readonly serial: Trial;
   readonly differences: readonly Difference[];

@@ -10,6 +10,8 @@ import { knownAmong, splitByField } from './known-damage.ts';
 import { isLostEffect, isMissingEffect, mayBeSkippedNumber, omitsInterruptedRequest } from './lost-calls.ts';
 import { candidatesOf, idleJobsOf, orderKey, type SerialCandidate } from './orders.ts';
 import { isReplyTable, learnShapes, learnValues, type MaskedRow, outcomeOf, type TrialOutcome } from './outcome.ts';
+import { isKeyedRetry, repeatedWritesAmong } from './retries.ts';
+import { wrongShortLivedValues } from './short-lived.ts';
 import { riskySkipsIn, type Skip } from './skipped-rows.ts';
 import { repliesOf, type Reply, type Trial } from './trial.ts';
 import { Variation } from './variation.ts';
@@ -140,7 +142,7 @@ export class Specification implements ServiceFacts {
     const comparisons: TrialComparison[] = [];
     for (const { order, exceptions } of this.#candidatesOf(trial))
       for (const [run] of this.variantsOf(order).toSorted((a, b) => b.length - a.length)) {
-        const own = this.compareWith(trial, run!);
+        const own = this.#withRepeatedWrites(this.compareWith(trial, run!));
         const comparison = { ...own, exceptions: [...exceptions, ...own.exceptions] };
         if (own.differences.length + own.accepted.length + comparison.exceptions.length === 0) return comparison;
         comparisons.push(comparison);
@@ -187,7 +189,8 @@ export class Specification implements ServiceFacts {
     const rows = compareRows([...own.rows, ...replies.actual], [...other.rows, ...replies.expected], (found) =>
       unacceptedAmong(found).every(isCorrect),
     );
-    const all = [...rows, ...replies.differences];
+    const shortLived = wrongShortLivedValues(trial, this.runsOf(serial.experiment), this.variation);
+    const all = [...rows, ...shortLived, ...replies.differences];
     const wrong = [...all.filter((difference) => !isCorrect(difference)), ...this.#flawsBeyond(trial, serial)];
     const differences = unacceptedAmong(wrong);
     return {
@@ -234,10 +237,34 @@ export class Specification implements ServiceFacts {
     const broken = brokenInvariantsIn(outcome).filter(({ table }) => !known.includes(table));
     // Compared with a single request, a repeated effect already shows as an extra row.
     if (repliesOf(serial).length < 2) return broken;
-    const singles = this.ordersOf(trial)
-      .flatMap((order) => this.runsOf(order))
-      .filter((run) => repliesOf(run).length === 1);
-    return [...broken, ...repeatedEffectsIn(trial, outcome, singles)];
+    return [...broken, ...repeatedEffectsIn(trial, outcome, this.#singlesOf(trial))];
+  }
+
+  /** If only an order with both a request and its retry explains a trial, checks whether the retry repeated a write. */
+  #withRepeatedWrites(comparison: TrialComparison): TrialComparison {
+    const { trial, serial, differences, accepted, exceptions } = comparison;
+    if (trial.experiment.kind !== 'interruption' || repliesOf(serial).length < 2 || differences.length > 0)
+      return comparison;
+    const repeats = this.#singlesOf(trial).map((single): TrialComparison => {
+      const own = this.compareWith(trial, single);
+      return {
+        ...comparison,
+        serial: single,
+        differences: repeatedWritesAmong(own.differences, single),
+        accepted: [...accepted, ...repeatedWritesAmong(own.accepted, single)],
+      };
+    });
+    const [nearest] = repeats.sort((a, b) => a.differences.length - b.differences.length);
+    if (nearest === undefined || nearest.differences.length + nearest.accepted.length === accepted.length)
+      return comparison;
+    if (isKeyedRetry(trial)) return nearest;
+    return { ...comparison, exceptions: [...exceptions, 'a retry without an idempotency key repeated a write'] };
+  }
+
+  /** The serial runs that could explain an interruption, and in which the interrupted request is sent once. */
+  #singlesOf(trial: Trial): readonly Trial[] {
+    const runs = this.ordersOf(trial).flatMap((order) => this.runsOf(order));
+    return runs.filter((run) => repliesOf(run).length === 1);
   }
 
   /** Jobs multiply the number of orders, so idle jobs are only reordered if they turn out to write in some order. */

@@ -14,6 +14,8 @@ export interface RowChange {
   readonly after: Row | null;
   /** Set if the store will delete the row automatically. */
   readonly expires?: true;
+  /** Set for a key that expires within seconds, so that its presence depends on how long a trial takes. */
+  readonly isShortLived?: true;
   /** The exact key, or the table name qualified by its schema (unless that is `public`). Default: `table`. */
   readonly fullName?: string;
 }
@@ -40,6 +42,8 @@ export interface Reply extends RequestActor {
   readonly body: unknown;
   /** The methods of the requests that the operation sent with `http`. */
   readonly methods: readonly string[];
+  /** The key that the request carried, or the name of an operation that is declared as idempotent. */
+  readonly idempotencyKey?: string;
 }
 
 /** The data calls of one actor that use the same tables. Names are in lower case, and `*` stands for any table. */
@@ -66,6 +70,8 @@ export interface Activity {
   readonly wasDelayed?: true;
   /** Set if every write by the actor failed, or was rolled back after an error such as a deadlock. */
   readonly isAborted?: true;
+  /** Set for a job whose queue would list it if it failed. */
+  readonly isTracked?: true;
   /** Set if the actor ran only because time passed, such as during a slow call or a repair. */
   readonly ranOnTimer?: true;
 }
@@ -91,6 +97,8 @@ export interface Trial {
   /** The experiment's actors, followed by any retries and additional jobs. */
   readonly actors: readonly FinishedActor[];
   readonly changes: readonly RowChange[];
+  /** The new keys that are about to expire. They count as gone, and only their values are compared. */
+  readonly shortLived?: readonly RowChange[];
   /** The test's invariants that did not hold at the end, by name, each with its explanation. */
   readonly brokenInvariants?: Readonly<Record<string, string>>;
   /** The ranges of values that database sequences generated. */

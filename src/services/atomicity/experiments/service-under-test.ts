@@ -4,7 +4,7 @@ import { clipped } from '../../../history/text/plain-text.ts';
 import type { Exchange, ServiceCall } from '../../definition/calls/call.ts';
 import { describeError, isClientBug } from '../../definition/clients/client-errors.ts';
 import { ClientContract, errorText } from '../../definition/clients/client-functions.ts';
-import { EXCHANGES } from '../../definition/clients/http/send.ts';
+import { EXCHANGES, type KeyedExchange } from '../../definition/clients/http/send.ts';
 import type { Footprint, StoreCapabilities } from '../../definition/nodes/capabilities.ts';
 import type { Snapshot } from '../../definition/nodes/snapshot.ts';
 import { hostsOf, roleOf, type ServiceTest } from '../../definition/tests/test.ts';
@@ -24,7 +24,7 @@ const NOTIFICATION = /^(notify [^;]*|s?publish .*|select pg_notify ?\([^();]*\))
 interface Sender {
   /** The hosts that `pick` did not choose. */
   readonly avoided: Set<string>;
-  readonly exchanges: Exchange[];
+  readonly exchanges: KeyedExchange[];
   readonly calls: readonly unknown[];
 }
 
@@ -104,13 +104,15 @@ export class ServiceUnderTest {
   }
 
   /** Restores the stores' saved data, and returns the changes that were undone. */
-  async restore(): Promise<Pick<Trial, 'changes' | 'sequenceRanges'>> {
+  async restore(): Promise<Pick<Trial, 'changes' | 'shortLived' | 'sequenceRanges'>> {
     const restoring = [...this.#snapshots].map(([host, snapshot]) =>
       this.#attempt(`restoring the data of ${host}`, () => snapshot.restore((key) => this.queues.isWorkerKey(key))),
     );
-    const changes = this.queues.withoutRecords((await Promise.all(restoring)).flat());
+    const all = (await Promise.all(restoring)).flat();
+    const shortLived = all.filter((change) => change.isShortLived && !this.queues.owns(change));
     return {
-      changes,
+      changes: this.queues.withoutRecords(all.filter(({ isShortLived }) => !isShortLived)),
+      ...(shortLived.length > 0 && { shortLived }),
       sequenceRanges: [...this.#snapshots.values()].flatMap(
         ({ capabilities }) => capabilities.sequences?.issuedRanges() ?? [],
       ),
@@ -196,7 +198,10 @@ export class ServiceUnderTest {
     this.environment.record(process, type, operation, null, fields);
     this.invariants.record({ ...entry, ...fields, type, value: ending.body });
     if (type === 'info') this.#processes[caller] = process + this.#processes.length;
-    return { ...request, ...ending, methods: exchanges.flatMap(({ method }) => method ?? []) };
+    const methods = exchanges.flatMap(({ method }) => method ?? []);
+    const sentKey = exchanges.find((one) => one.idempotencyKey)?.idempotencyKey;
+    const idempotencyKey = this.#atomic.idempotent.includes(operation) ? operation : sentKey;
+    return { ...request, ...ending, methods, ...(idempotencyKey && { idempotencyKey }) };
   }
 
   #contextOf({ operation, caller, instance }: RequestActor, avoided: Set<string>): AtomicContext {

@@ -176,3 +176,6 @@ export const KNOWN_QUEUES: readonly JobQueue[] = [
     dequeues: [/^EVAL \w+ \S+:pending \S+:paused /],
   },
 ];
+
+/** These keep nothing of a failed job without a result backend, with `removeOnFailure`, or with `failure_ttl=0`. */
+export const MAY_DROP_FAILED_JOBS: readonly string[] = ['celery', 'bee-queue', 'rq'];

@@ -4,7 +4,7 @@ import { changesOfTable } from '../../definition/nodes/snapshot.ts';
 import { FINISHED_JOBS, JOBS, REMOVED, type Row, type RowChange } from '../checker/trial.ts';
 import { parseIfJson } from '../checker/values.ts';
 import type { JobQueue, JobTable } from './job-queue.ts';
-import { KNOWN_QUEUES } from './known-queues.ts';
+import { KNOWN_QUEUES, MAY_DROP_FAILED_JOBS } from './known-queues.ts';
 
 const WORDS = /[\w…-]+/g;
 
@@ -44,8 +44,20 @@ export class Queues {
     return this.#calls.get(call);
   }
 
+  /** Whether a call belongs to a queue in which every failed job leaves a trace. */
+  listsFailures(call: ServiceCall): boolean {
+    const table = this.classify(call)?.table;
+    const layout = this.#inUse.find(({ label }) => JOBS + label.toLowerCase() === table)?.layout;
+    if (layout === undefined || MAY_DROP_FAILED_JOBS.includes(layout.name)) return false;
+    return layout.jobs?.some(({ states }) => states?.failed ?? states?.retrying) ?? false;
+  }
+
   isWorkerKey(name: string): boolean {
     return this.#inUse.some((queue) => queue.isWorkerKey(name));
+  }
+
+  owns(change: RowChange): boolean {
+    return this.#inUse.some((queue) => queue.isNamedBy(nameOf(change)));
   }
 
   /** Replaces each queue's row changes with job changes. */

@@ -8,6 +8,7 @@ import type { Scheduler } from './scheduler.ts';
 export function finishedActorOf(active: ActiveActor, scheduler: Scheduler): FinishedActor {
   const { identity, reply, turns, readyTurn, heldTurn, ranOnTimer } = active;
   const calls = dataCallsOfActor(active, scheduler);
+  const taking = active.wakeUp?.answers ?? (active.isPoll ? active.calls[0]?.held.call : undefined);
   return {
     ...(reply ?? plainActor(identity!)),
     ...(turns && { turns }),
@@ -16,6 +17,7 @@ export function finishedActorOf(active: ActiveActor, scheduler: Scheduler): Fini
     ...(ranOnTimer && { ranOnTimer }),
     ...(active.wasDelayed && { wasDelayed: true }),
     ...(active.hasEffects && { hasEffects: true }),
+    ...(taking && scheduler.service.queues.listsFailures(taking) && { isTracked: true }),
     ...(isAborted(calls) && { isAborted: true }),
     accesses: accessesOf(calls),
     hasWritten: hasWritten(active, scheduler),

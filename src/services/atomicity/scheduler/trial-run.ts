@@ -47,7 +47,7 @@ export async function runTrial(scheduler: Scheduler, experiment: Experiment): Pr
   actorTable.beginTurn();
   await actorTable.traffic.drain();
   actorTable.traffic.hasWritten = false;
-  const { changes, sequenceRanges } = await service.restore();
+  const { changes, ...restored } = await service.restore();
   service.assertValid();
 
   const actors = [...schedule.listed, ...further];
@@ -62,7 +62,7 @@ export async function runTrial(scheduler: Scheduler, experiment: Experiment): Pr
     actors: runs.map(({ actor }) => actor),
     changes: [...changes, ...actorTable.effects, ...service.takeEffects()],
     ...invariants,
-    sequenceRanges,
+    ...restored,
     startMillis: Math.floor(endMillis - (scheduler.nowMillis - sinceMillis)),
     endMillis,
     ...(experiment.kind === 'serial'

@@ -18,7 +18,7 @@ import type { ObservedOperation } from './operations.ts';
 import { sequenceOf, workersAmong } from './race-pairs.ts';
 import { MAX_OCCURRENCES, type RaceOptions } from './races.ts';
 
-type Fault = Omit<ScheduleStep, 'actor' | 'until'> & Pick<Experiment, 'repairMillis'>;
+type Fault = Omit<ScheduleStep, 'actor' | 'until'> & Pick<Experiment, 'repairMillis' | 'checksOnlyRepeats'>;
 
 /** The faults at each call of an operation's request and jobs. */
 export function callFaultsOf(
@@ -43,7 +43,8 @@ export function callFaultsOf(
     const work = calls.slice(claimOf(alone.trial, alone.runs.indexOf(run)).length);
     // Give a half-finished job time to be retried, since the retry may repeat the finished part.
     const repairMillis = actor.hasEffects ? service.longestPeriodMillis : service.repairMillis;
-    const retried = usesIdleWrites ? {} : { repairMillis };
+    const retried = (fault: Fault): readonly Fault[] =>
+      usesIdleWrites ? [{ ...fault, repairMillis, checksOnlyRepeats: true }, fault] : [{ ...fault, repairMillis }];
     const faultsAt = (call: DataCall): readonly Fault[] => {
       const isFinal = isDurable(call, calls) && !options.timestampWrites.has(call.name);
       const isOutside = !service.isStore(call.to);
@@ -56,24 +57,30 @@ export function callFaultsOf(
           ? [{ delayMillis, ...(isOutside && { holdsReply: true }) }]
           : [];
       if (!mayWrite(call) && !isFinal) return slow;
-      const lostReply: Fault[] = isFinal ? [{ loses: 'reply', ...(isJob(actor) && retried) }] : [];
+      const lostReply: Fault[] = isFinal ? [{ loses: 'reply' }] : [];
       if (isRequest(actor)) return [{ loses: 'call' }, ...lostReply, ...slow];
       const isHalfway = work.some((one, i) => i < work.indexOf(call) && isDurable(one, calls));
-      const lost: Fault = { loses: 'call', ...((isHalfway || actor.hasEffects) && retried) };
+      const lost: readonly Fault[] = isHalfway || actor.hasEffects ? retried({ loses: 'call' }) : [{ loses: 'call' }];
       const mayLoseClaim = slow.length > 0 && work.length < calls.length && !isHalfway;
-      return [lost, ...lostReply, ...slow, ...(mayLoseClaim ? [{ delayMillis, loses: 'call' as const }] : [])];
+      return [
+        ...lost,
+        ...lostReply.flatMap(retried),
+        ...slow,
+        ...(mayLoseClaim ? [{ delayMillis, loses: 'call' as const }] : []),
+      ];
     };
     const { actors, steps } = inOrder(...workersAmong(sequence.slice(0, i)));
     // An effect may come before the claim is committed, or be lost along with the claim's reply.
     return (actor.hasEffects ? calls : work)
       .filter(({ occurrence }) => options.isExhaustive || occurrence < MAX_OCCURRENCES)
       .flatMap((call) =>
-        faultsAt(call).map(({ repairMillis: millis, ...fault }): Experiment => ({
+        faultsAt(call).map(({ repairMillis: millis, checksOnlyRepeats, ...fault }): Experiment => ({
           kind: 'interruption',
           actors: [...actors, plainActor(actor)],
           subjects: [actors.length],
           steps: [...steps, { actor: actors.length, until: callPointOf(call), ...fault }],
           ...(millis && { repairMillis: millis }),
+          ...(checksOnlyRepeats && { checksOnlyRepeats }),
         })),
       );
   });

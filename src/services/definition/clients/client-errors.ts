@@ -174,7 +174,7 @@ export const DEFINITE_FAILURES: readonly DefiniteFailure[] = [
     // explicit or not, that lost the cluster while it was being replicated (`certify_commit` in wsrep-lib).
     library: 'mysql2 3.27.0',
     error: "a conflict under MariaDB's `innodb_snapshot_isolation` (1020), outside a `CALL`",
-    matches: ({ errno, sqlState, sql }) => sqlState !== undefined && errno === 1020 && !/\bcall\s/i.test(String(sql)),
+    matches: ({ errno, sqlState }) => sqlState !== undefined && errno === 1020,
   },
   {
     // `isTransientTransactionError` in the server's error_labels.cpp: the whole transaction can safely be repeated.
@@ -232,12 +232,23 @@ function unwrap(error: Error & Fields): unknown {
 
 const MAX_WRAPPERS = 8;
 
+/**
+ * SQL that can commit before it fails: a procedure, a `DO` block, or a COMMIT with a statement after it. The error need
+ * not show that, since a deferred constraint or a serialization failure is raised after the procedure has returned.
+ */
+const MAY_COMMIT_EARLY = /\bcall\b|(^|;)\s*do\b|\bcommit\b[^]*;\s*\S/i;
+
+/** mysql2 and Sequelize attach the statement as `sql`, and postgres and Drizzle as `query`. pg does not attach it. */
+function mayHaveCommitted({ sql, query }: Fields): boolean {
+  return [sql, query].some((text) => typeof text === 'string' && MAY_COMMIT_EARLY.test(text));
+}
+
 /** The outcome of an operation that threw: `fail` if no attempt can have taken effect, otherwise `info` (unknown). */
 export function outcomeOfError(thrown: unknown): 'fail' | 'info' {
   for (let inner = thrown, depth = 0; inner instanceof Error && depth <= MAX_WRAPPERS; depth++) {
     const error = inner as Error & Fields;
     if (error.name === 'Refused') return 'fail';
-    if (Number(awsAttempts(error)) > 1) return 'info';
+    if (Number(awsAttempts(error)) > 1 || mayHaveCommitted(error)) return 'info';
     if (DEFINITE_FAILURES.some((known) => known.matches(error, error.constructor.name, error.message))) return 'fail';
     inner = unwrap(error);
   }

@@ -10,8 +10,8 @@ import { PORT } from './connection.ts';
 import { encodeCommand, parseValue, type RespValue } from './resp.ts';
 
 /**
- * Keys that expire within this time are treated as already gone. Otherwise an experiment's result would depend on how
- * long it took.
+ * Keys that expire within this time are not saved, and are reported as short-lived. Whether they exist depends on how
+ * long an experiment took.
  */
 const SHORT_TTL_MILLIS = 5_000;
 /** Restored keys get at least this TTL, so that they don't expire during the next experiment. */
@@ -136,6 +136,9 @@ export async function saveKeys(host: string, password: string | undefined): Prom
         const keys = [...new Set([...old.keys(), ...now.keys()])].filter((key) => !isKept?.(decode(key))).sort();
         const kept = lasting(now);
         for (const key of keys) changes.push(...compareEntries(database, key, old.get(key), kept.get(key)));
+        for (const key of keys.filter((one) => !old.has(one) && !kept.has(one)))
+          for (const change of compareEntries(database, key, undefined, now.get(key)))
+            changes.push({ ...change, isShortLived: true });
         const commands = keys.flatMap((key) => undo(key, old.get(key), now.get(key)));
         // Restore in a transaction, so that a client blocked on a stream never sees the stream deleted.
         if (commands.length > 0) await Promise.all([['MULTI'], ...commands, ['EXEC']].map((words) => send(...words)));

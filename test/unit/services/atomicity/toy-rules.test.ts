@@ -245,6 +245,41 @@ describe("a client's retry", () => {
     ]);
   });
 
+  const idempotent = (order: Toy['operations'][string], options: Toy['options'] = {}): Toy => ({
+    tables: { accounts },
+    operations: { order },
+    options: { idempotent: ['order'], ...options },
+  });
+  const insert = ({ db }: ToyContext) => db.insert('orders', { item: 'lamp' }).then(() => null);
+
+  test.for<[string, Toy['operations'][string]]>([
+    ['insert a row twice', insert],
+    ['add an amount twice', ({ db }) => db.add('accounts', ONE, { balance: 5 })],
+  ])('of an idempotent operation must not %s', async ([, order]) => {
+    await expectFinding(idempotent(order), 'order interrupted: repeated-write');
+  });
+
+  test('of an idempotent operation may get another reply, and set a time again', () =>
+    expectPass(
+      idempotent(async ({ db }) => {
+        await db.update('accounts', ONE, { seen: new Date().toISOString() });
+        return { isNew: (await db.insert('orders', ONE, 'DO NOTHING')).length > 0 };
+      }),
+      [],
+    ));
+
+  test('of an idempotent operation may be declared to write again', async () => {
+    const entry = `{ operations: ['order'], table: 'orders', damage: 'extra-row', reason: 'records every attempt' }`;
+    expect(messageOf(await checkToy(idempotent(insert)))).toContain(entry);
+    const accept = [{ operations: ['order'], table: 'orders', damage: 'extra-row', reason: 'a log' }] as const;
+    expect(await expectPass(idempotent(insert, { accept }), [])).not.toContain('matched nothing');
+  });
+
+  test('of any other operation is a second request, which the result counts', async () => {
+    const notes = await expectPass({ operations: { order: insert } }, []);
+    expect(notes).toContain('a retry without an idempotency key repeated a write');
+  });
+
   test('holds with an idempotency key', () => expectPass(toppingUp(true), []));
 
   test('may create a second row, which a job announces', () =>
@@ -300,6 +335,59 @@ describe('a job in a serial order', () => {
     const rare = ({ db }: ToyContext): Promise<unknown> => sleep(30_000).then(() => db.delete('posts', { id: 2 }));
     const { findings } = await checkToy(publishing(impatient, { pollers: [rare] }), 'none');
     expect(findings.join()).not.toContain('failed-job');
+  });
+});
+
+describe('an interrupted job', () => {
+  const rewarding = (reward: NonNullable<Toy['jobs']>[string], more: Partial<Toy> = {}): Toy => ({
+    tables: { accounts, workers: [{ id: 1, beats: 0 }] },
+    operations: { order: ({ db }) => db.enqueue('reward').then(() => null) },
+    jobs: { reward },
+    ...more,
+  });
+  const credit = (db: Database) => db.add('accounts', ONE, { balance: 5 });
+
+  test('must not give up and tell its queue that it succeeded', () =>
+    expectFinding(
+      rewarding(({ db }) => credit(db).catch(() => {})),
+      'job of order interrupted: lost-write',
+    ));
+
+  test('may give up if its queue lists it as failed', async () => {
+    const toy = rewarding(({ db }) => credit(db));
+    expect(await expectPass(toy, [])).toContain('an interrupted job failed');
+  });
+
+  describe('with a heartbeat table', () => {
+    const beat = ({ db }: ToyContext) => db.add('workers', ONE, { beats: 1 });
+    const beating = (work: (context: ToyContext) => Promise<unknown>): Toy =>
+      rewarding((context) => context.db.select('workers', ONE).then(() => work(context)), {
+        retries: 1,
+        retryMillis: 8_000,
+        pollers: [beat],
+      });
+
+    test.for<[string, (context: ToyContext) => Promise<unknown>]>([
+      ['an insert', ({ db }) => db.insert('rewards', { amount: 5 })],
+      ['an update', ({ db }) => credit(db)],
+    ])('must not repeat %s', async ([, work]) => {
+      await expectFinding(beating(work), 'job of order interrupted: repeated-write');
+    });
+
+    test.for<[string, (context: ToyContext) => Promise<unknown>]>([
+      ['a row', ({ db }) => db.insert('rewards', ONE, 'DO NOTHING')],
+      ['an effect', ({ post }) => post('mail', {}, 'key')],
+    ])('holds if its retry does not repeat %s', async ([, work]) => {
+      await expectPass(beating(work), []);
+    });
+
+    test('may store a later heartbeat in its retry', async () => {
+      const copy = async ({ db }: ToyContext) =>
+        db.update('accounts', ONE, { seen: (await db.select('workers', ONE))[0].beats });
+      const { findings, notes } = await checkToy(beating(copy));
+      expect(findings.join()).not.toContain('job of order interrupted');
+      expect(notes).toContain('a job was retried beside a poller');
+    });
   });
 });
 

@@ -1,4 +1,5 @@
 import { channel, type Channel } from 'node:diagnostics_channel';
+import { isPlainObject } from '../../../../history/canonical.ts';
 import { parseJson, stringifyJson } from '../../../../history/json/exact-json.ts';
 import { clipped } from '../../../../history/text/plain-text.ts';
 import type { Exchange } from '../../calls/call.ts';
@@ -9,6 +10,14 @@ import { type HttpReply, sendLightly } from './light-client.ts';
 
 /** Publishes an `Exchange` for each `http` request. A channel works even across copies of this package. */
 export const EXCHANGES: Channel = channel('capcheck:http');
+
+/** An exchange, with the key by which the service can recognize a retry of its request. */
+export interface KeyedExchange extends Exchange {
+  readonly idempotencyKey?: string;
+}
+
+/** The header of the IETF draft, and its usual spellings as a header or a field of the body. */
+const IDEMPOTENCY_KEY = /^(x-)?idempotency[-_]?key$/i;
 
 /** Publishes the path of a page to which a write was redirected, unless the request declares what that means. */
 export const UNCLEAR_REDIRECTS: Channel = channel('capcheck:http-redirect');
@@ -65,15 +74,17 @@ export async function send(request: HttpRequest, jar: CookieJar): Promise<unknow
   let url = parseUrl(request.url);
   const first = url;
   const { hostname } = url;
+  const idempotencyKey = idempotencyKeyIn(headers) ?? idempotencyKeyIn(request.body);
   for (let redirects = 0; ; redirects++) {
     // The test's own hosts have no dot in their names. A redirect to any other host leads to an external service, which
     // must not receive the cookies.
     const cookies = url.hostname === hostname || !url.hostname.includes('.') ? jar : new CookieJar();
     const sent = typeof body === 'string' || body instanceof URLSearchParams ? String(body) : '(binary)';
-    const exchange: Exchange = {
+    const exchange: KeyedExchange = {
       method,
       url: url.href,
       ...(body !== null && { body: sent }),
+      ...(idempotencyKey && { idempotencyKey }),
     };
     EXCHANGES.publish(exchange);
     const init = { method, headers: withCookies(headers, cookies.pairsFor(url)), body, redirect: 'manual' } as const;
@@ -106,6 +117,11 @@ export async function send(request: HttpRequest, jar: CookieJar): Promise<unknow
     if (next.origin !== url.origin) headers = withoutHeaders(headers, 'authorization', 'proxy-authorization', 'cookie');
     url = next;
   }
+}
+
+function idempotencyKeyIn(fields: unknown): string | undefined {
+  const entries = fields instanceof URLSearchParams ? [...fields] : isPlainObject(fields) ? Object.entries(fields) : [];
+  return entries.find(([name]) => IDEMPOTENCY_KEY.test(name))?.[1]?.toString();
 }
 
 /** A page that loads may be the result of the write, or a login form. @throws Error if the page is not a listed one */

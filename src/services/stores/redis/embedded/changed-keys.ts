@@ -9,6 +9,11 @@ interface Change {
   readonly expiresAt?: number | undefined;
 }
 
+/** All libraries of `FUNCTION LOAD`, which Redis persists and replicates like keys. */
+interface Libraries {
+  readonly libraries: Buffer;
+}
+
 /**
  * Produces persistence records for js-redis-server, which has no append-only file. Each record holds the new state of
  * the keys that changed.
@@ -17,11 +22,14 @@ export class ChangedKeys {
   readonly #state: RedisServerState;
   readonly #onRecord: (record: string) => void;
   readonly #changed = new Map<string, Change>();
+  #hasNewLibraries = false;
 
-  /** Sees the commands that change a consumer group, for which the server emits no event. */
+  /** Sees the commands that change a consumer group or a library, for which the server emits no event. */
   readonly policy: Policy = {
     name: 'changed keys',
-    afterExecute: ({ flags, keys }, { db }, result) => {
+    afterExecute: ({ definition, rawArgs: [subcommand], flags, keys }, { db }, result) => {
+      this.#hasNewLibraries ||=
+        definition.name === 'function' && /^(load|delete|flush|restore)$/i.test(String(subcommand));
       if (flags.includes('write')) for (const key of keys) this.#add({ database: db.id, key });
       return result;
     },
@@ -34,10 +42,12 @@ export class ChangedKeys {
       database.subscribe((event) => 'key' in event && this.#add({ database: database.id, key: event.key }));
   }
 
-  /** Emits a record if keys have changed since the last one. */
+  /** Emits a record if keys or libraries have changed since the last one. */
   flush(): void {
-    if (this.#changed.size === 0) return;
-    const changes = [...this.#changed.values()].map((change) => this.#read(change));
+    if (this.#changed.size === 0 && !this.#hasNewLibraries) return;
+    const changes: (Change | Libraries)[] = [...this.#changed.values()].map((change) => this.#read(change));
+    if (this.#hasNewLibraries) changes.push({ libraries: this.#state.functionRegistry.dump() });
+    this.#hasNewLibraries = false;
     this.#changed.clear();
     this.#onRecord(JSON.stringify(changes, encode));
   }
@@ -56,7 +66,12 @@ export class ChangedKeys {
 
 /** Applies the records of `ChangedKeys` to a server. */
 export function restoreRecords(state: RedisServerState, records: readonly string[]): void {
-  for (const { database, key, value, expiresAt } of records.flatMap((text) => JSON.parse(text, decode) as Change[])) {
+  for (const change of records.flatMap((text) => JSON.parse(text, decode) as (Change | Libraries)[])) {
+    if ('libraries' in change) {
+      state.functionRegistry.restore(change.libraries, 'flush');
+      continue;
+    }
+    const { database, key, value, expiresAt } = change;
     const target = state.getDatabase(database);
     if (value === undefined) target.delete(key);
     else target.set(key, value, expiresAt === undefined ? {} : { expiresAt });

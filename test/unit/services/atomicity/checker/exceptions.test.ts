@@ -216,6 +216,23 @@ const BOUNDARIES: Readonly<Record<string, () => Boundary>> = {
       outside: { 'another table': run('t', 'u'), 'a table that the request writes too': run('ticks', 'ticks') },
     };
   },
+  'a job was retried beside a poller that keeps changing data'() {
+    const run = (fields: Partial<TrialCall>, ...changes: RowChange[]) =>
+      scripted([A, JOB], [write(0, 't'), write(1, 'ticks'), write(1, 'u', fields)], [row('t'), ...changes]);
+    const retried = (trial: Trial): Trial => ({
+      ...trial,
+      experiment: { ...trial.experiment, checksOnlyRepeats: true },
+    });
+    return {
+      runs: [run({}, row('ticks'), row('u'))],
+      inside: retried(run(SLOW, row('ticks', 7), row('u'))),
+      outside: {
+        'a repeated update': retried(run(SLOW, row('ticks'), row('u', 2))),
+        'a repeated insert': retried(run(SLOW, row('ticks'), row('u'), inserted('u', { id: 2 }))),
+        'any other trial': run(SLOW, row('ticks', 7), row('u')),
+      },
+    };
+  },
 };
 
 /** A finding needs runs of all serial orders. The orders that a boundary does not give get an unrelated outcome. */
