@@ -47,11 +47,6 @@ test('a live run of a program takes place in real time', async () => {
   expect(await run('live', '1', 'live')).toMatchObject({ code: 0, out: expect.stringContaining('Engine: real-time.') });
 });
 
-test('a default fault that the engine lacks is no pass', async () => {
-  const advice = 'power-loss could not be injected. To test without, pass --faults default,-power-loss';
-  expect(await run('real-time', '1..1')).toMatchObject({ code: 2, out: expect.stringContaining(advice) });
-});
-
 test.each([{ setup: () => 1 }, { singleRequests: true }, { live: { proxies: true } }])(
   'an option that the protocol lacks is refused with the reason: %o',
   (option) => {

@@ -142,6 +142,14 @@ test.each<[string, RegExp, Subject]>([
   expect(score.guarantees[0]!.reason).toBe(NO_FAULT);
 });
 
+test('runs do not hold if their engine lacks one of the default faults, until it is left out', () => {
+  const [system, options] = programByDefault('partition,power-loss' as FaultKind, 'real-time', 'n0,n1');
+  const { score } = runAll([system, options]);
+  expect(score.verdict).toBe('vacuous');
+  expect(score.guarantees[0]!.reason).toContain('--faults default,-power-loss');
+  expect(runAll([system, { ...options, preset: 'partition' }]).score.verdict).toBe('holds');
+});
+
 test('runs in which only some faults are skipped name them, and hold', () => {
   const { score } = runAll(model(['crash', 'delay']));
   expect(score).toMatchObject({ verdict: 'holds', skippedFaults: [{ kind: 'delay' }] });
