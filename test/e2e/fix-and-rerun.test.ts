@@ -177,3 +177,9 @@ test('a passing run creates no report, and a damaged one does not cost a failing
   });
   expect(statuses()).toEqual(['new']);
 });
+
+test('a search that misses an open failure names it', async () => {
+  const { capcheck } = project(BUGGY);
+  await capcheck(SEARCH);
+  expect((await capcheck(BLIND)).err).toMatch(/^earlier failure \S+: open, since the code has not changed$/m);
+});

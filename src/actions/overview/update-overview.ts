@@ -125,7 +125,10 @@ async function tryAgain(
   const version = codeVersion(system);
   // Until the code changes, a narrower search is an experiment, and its verdict is its own.
   const isUntouched = entry.codeVersion === version && entry.isRechecked !== true;
-  if (isUntouched && failsOn(entry, version)) return withTrial(entry, system, 'violated');
+  if (isUntouched && failsOn(entry, version)) {
+    if (isBug(result)) terminal.err(`earlier failure ${entry.caseFile}: open, since the code has not changed\n`);
+    return withTrial(entry, system, 'violated');
+  }
   // A case that fails is run each time, so that repeating a command gives the same exit code.
   const isSettled = trial?.codeVersion === version && trial.verdict !== 'violated';
   const isAffordable = costOf(system) !== 'slow' && !hasPassed(update.deadline) && !terminal.signal.aborted;
