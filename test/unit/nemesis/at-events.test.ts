@@ -134,6 +134,14 @@ describe('any fault can wait for an event', () => {
       'The network loses the 2nd "tick" from n1 to n2 after the 1st election.',
     ]);
   });
+
+  test.each([
+    [{}, 'every "tick" message'],
+    [{ count: 2 }, '2 of the "tick" messages'],
+  ])('the description of a loss with %j names the kind of message', (limit, messages) => {
+    const [lost] = faultIntervals(historyOf({ ...LONG, kind: 'lost-message', when: tick(2), ...limit }));
+    expect(faultText(lost!)).toBe(`The network loses ${messages} from n1 to n2.`);
+  });
 });
 
 test('an operation starts after its event, and is skipped without it', () => {
