@@ -7,7 +7,7 @@ import { expect, test } from 'vitest';
 import { readCaseFile } from '../../src/search/cases/case-file.ts';
 import { kindsIn } from '../../src/search/shrink/faults.ts';
 import { hasRealPostgres } from '../../src/services/stores/postgres/server.ts';
-import { excerptPattern } from '../helpers/docs-pages.ts';
+import { excerptPattern, withDiffOf } from '../helpers/docs-pages.ts';
 import { runBuiltCli } from '../helpers/run-built-cli.ts';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';
 
@@ -148,4 +148,18 @@ test('the tutorial on services leads from `init` to the double charge and its fi
   const { plan } = readCaseFile(join(cwd, /\S+\.shrunk\.json/.exec(failure!)![0]));
   expect(failure!.match(/(?<=that do not need )[\w-]+/g)).toEqual(kindsIn(plan).toSorted());
   await expectCommandsPass(fix! + /^reproduce: (.*)/m.exec(failure!)![1]!, cwd);
+});
+
+test('the tutorial on replicas leads to the lost update, and its fix holds in the whole search', async () => {
+  const text = read('docs/tutorials/replicated-service');
+  const cwd = projectOf('');
+  for (const name of /&& npm install (.*)/.exec(text)![1]!.split(' '))
+    symlinkSync(join(ROOT, 'node_modules', name), join(cwd, 'node_modules', name));
+  await expectCommandsPass(blocks(text, 'sh')[0]!, cwd);
+
+  const [failing, fixed] = text.split('## Fix it');
+  await expectShownOutput(failing!, cwd);
+  const server = join(cwd, 'server.js');
+  writeFileSync(server, withDiffOf(text, readFileSync(server, 'utf8')));
+  await expectShownOutput(fixed!, cwd);
 });

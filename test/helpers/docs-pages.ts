@@ -12,3 +12,12 @@ export function excerptPattern(lines: readonly string[]): RegExp {
     .map((line) => `^${line.replace(/[.*+?^${}()|[\]\\]/g, '\\$&').replaceAll('…', '.*')}$`);
   return new RegExp(patterns.join('[^]*'), 'm');
 }
+
+/** A source file after the edit that the page's `diff` block shows. */
+export function withDiffOf(page: string, source: string): string {
+  const diff = /^```diff\n(.*?)^```$/ms.exec(page)![1]!;
+  const before = diff.replaceAll(/^\+.*\n|^[ -]/gm, '');
+  const after = diff.replaceAll(/^-.*\n|^[ +]/gm, '');
+  if (!source.includes(before)) throw new Error(`the source lacks these lines of the diff:\n${before}`);
+  return source.replace(before, () => after);
+}
