@@ -1,5 +1,7 @@
 import { isPlainObject } from './canonical.ts';
+import { READS, UPDATES } from './cell-roles.ts';
 import { type Instant, isNearStart, nanosBetween, TimeParser, type TimeUnit } from './clock.ts';
+import { DURATION_FIELDS, DurationField, type Span, takeTurns } from './durations.ts';
 import { isEtcdOperation } from './etcd/requests.ts';
 import { EtcdTransactions } from './etcd/transactions.ts';
 import type { RecordSink, TableOptions } from './format.ts';
@@ -9,10 +11,10 @@ import { isTransaction } from './operation.ts';
 import { isNoError, RecordOutcomes } from './record-outcomes.ts';
 import { LIST_OF, PAYMENT_FIELDS } from './payment-names.ts';
 import { StoredCharges } from './stored-charges.ts';
-import { FIELDS, type ForeignNames, PaymentRenamer, renameFields, UnusedNames } from './rename-fields.ts';
+import { EXPECTED, FIELDS, type ForeignNames, PaymentRenamer, renameFields, UnusedNames } from './rename-fields.ts';
 import type { Fields } from './text/values.ts';
 import { orderEvents, type TimedEvent } from './time-order.ts';
-import { UnreadFields } from './unread-fields.ts';
+import { isUnread, UnreadFields } from './unread-fields.ts';
 
 /** Porcupine can't represent pending calls, so its users give them a huge return time instead. */
 const NEVER = 2n ** 62n;
@@ -59,6 +61,22 @@ export interface Conversion extends TableOptions {
   readonly isClientIrrelevant?: boolean;
   /** Errors that prove that a call had no effect, for records that have an error but no `fail` or `info`. */
   readonly definiteErrors?: readonly string[];
+  /** The operation of records that name none, for a check that has only one. */
+  readonly onlyOperation?: string;
+}
+
+/** How the only time of each call was read. */
+export interface Stamps {
+  readonly field: 'call' | 'return';
+  /** The records under the other reading, in order. Undefined if a client's calls would overlap only in that one. */
+  readonly otherwise: (() => readonly Fields[]) | undefined;
+}
+
+interface StampedCall {
+  readonly record: Fields;
+  readonly line: number;
+  readonly at: bigint;
+  readonly nanos: bigint;
 }
 
 /**
@@ -77,14 +95,21 @@ export class ForeignRecords {
   readonly charges: StoredCharges = new StoredCharges();
   /** See `inTimeOrder`. */
   readonly early: Map<number, number> = new Map();
+  /** Set if the records have one time and a duration, and nothing declares whether that time is the start or the end. */
+  stamps: Stamps | undefined;
   readonly #options: Conversion;
+  readonly #duration: DurationField | undefined;
+  readonly #hasExpected: boolean;
+  readonly #displacesResult: boolean;
+  /** The calls that have such a time. */
+  readonly #stamped: StampedCall[] = [];
   readonly #sink: RecordSink;
   readonly #names: ForeignNames;
   readonly #payments: PaymentRenamer;
   #sorted: boolean;
   readonly #isClientIrrelevant: boolean;
-  /** The name of each client's last invoked operation, used when a completion omits it. */
-  readonly #invoked = new Map<unknown, unknown>();
+  /** Each client's last invocation, for a completion that omits the operation or the key. */
+  readonly #invoked = new Map<unknown, Fields>();
   readonly #etcd = new EtcdTransactions();
   readonly #times: TimeParser;
   readonly #unused: UnusedNames;
@@ -113,6 +138,10 @@ export class ForeignRecords {
     this.#names = { ...names, ...(names.fields && { fields: new Map(ofRecords) }) };
     this.#unused = new UnusedNames(this.#names, options.ignoreFields);
     this.#payments = new PaymentRenamer(names.fields, names.words);
+    const duration = ofRecords.find(([, ours]) => DURATION_FIELDS.includes(ours));
+    this.#duration = duration && new DurationField(...duration);
+    this.#hasExpected = ofRecords.some(([, ours]) => ours === EXPECTED);
+    this.#displacesResult = names.fields?.has('result') === false && ofRecords.some(([, ours]) => ours === 'result');
     this.#sorted = sorted;
     this.#isClientIrrelevant = isClientIrrelevant;
   }
@@ -122,16 +151,20 @@ export class ForeignRecords {
     if (!isPlainObject(given)) return this.#sink(given, line);
     this.#hasRecords = true;
     if (isEtcdOperation(given)) return this.#etcd.push(given, line);
-    const record = this.#rename(given, line);
+    let record = this.#rename(given, line);
     if (isLogMessage(given, record, this.#hasOperations)) {
       this.#remark ??= { record, line };
       return this.#options.onRemark?.(line);
     }
+    const { onlyOperation } = this.#options;
+    if (onlyOperation !== undefined && !('f' in record) && record['process'] !== 'nemesis')
+      record = { ...record, f: onlyOperation };
+    if (this.#duration !== undefined) return this.#pushWithDuration(record, line, this.#duration);
     // Without invocations, the position of a line means nothing. Transactions are too many to hold, and need no order.
     if (!this.#hasOperations && isTimedCompletion(record)) this.#sorted = this.#options.sorted ?? true;
     this.#hasOperations = true;
     this.unread.add(record);
-    if (isCompleteCall(record)) this.#splitCall(record, line);
+    if (isCompleteCall(record)) this.#events.push(...this.#splitCall(record, line));
     else if (this.#sorted) this.#events.push({ record, line, at: this.#instantOf(record) });
     else this.#pass(this.#timed(record), line);
   }
@@ -159,10 +192,11 @@ export class ForeignRecords {
   finish(): void {
     if (this.#remark !== undefined && !this.#hasOperations) this.#sink(this.#remark.record, this.#remark.line);
     if (this.#hasRecords) this.#unused.refuse(this.#payments.unused);
+    if (this.#stamped.length > 0) this.#placeStamped();
     for (const { record, line, at } of this.charges.lists(this.#events)) this.#events.push({ record, line, at });
     for (const { record, line } of this.#etcd.finish())
       try {
-        this.#splitCall(record, line);
+        this.#events.push(...this.#splitCall(record, line));
       } catch (error) {
         throw locate(error, { line });
       }
@@ -171,12 +205,11 @@ export class ForeignRecords {
     const isReordered = events.some(
       ({ record }, i) => Number(record['index']) <= Number(events[i - 1]?.record['index']),
     );
-    for (const { record, line, at, mayBeWrapped } of events) {
-      const timed: Record<string, unknown> = { ...record, time: nanosBetween(this.#first!, at) };
+    for (const event of events) {
+      const timed = this.#recordOf(event, this.#first!);
       // If sorting changed the order, replace the indices with positions.
       if (isReordered) timed['index'] = undefined;
-      if (mayBeWrapped && !this.#hasValueDocuments) timed['value'] = valueIn(record['value']);
-      this.#pass(timed, line);
+      this.#pass(timed, event.line);
     }
   }
 
@@ -188,6 +221,11 @@ export class ForeignRecords {
     if (!isTranslated && isType(given['type']) && this.#options.ignoreFields === undefined)
       return 'value' in given ? given : this.#payments.rename(given, false);
     const renamed = known === undefined ? { ...given } : renameFields(given, known);
+    // Beside a field that is mapped to `result`, words in a field of that name say how the call ended.
+    if (this.#displacesResult && typeof given['result'] === 'string') {
+      renamed['outcome'] ??= given['result'];
+      if (renamed['result'] === given['result']) delete renamed['result'];
+    }
     if (isTranslated) this.#translate(renamed);
     if (known === PORCUPINE_FIELDS) return interpretKeyValue(renamed);
     const isStored = this.#payments.isStoredCharge(renamed);
@@ -216,8 +254,18 @@ export class ForeignRecords {
       if (word === undefined || word === null) continue;
       renamed[name] = this.#unused.translate(word);
     }
-    if (renamed['type'] === 'invoke') this.#invoked.set(renamed['process'], renamed['f']);
-    else renamed['f'] ??= this.#invoked.get(renamed['process']);
+    if (renamed['type'] === 'invoke') this.#invoked.set(renamed['process'], renamed);
+    else {
+      const invocation = this.#invoked.get(renamed['process']);
+      if (invocation !== undefined) renamed['f'] ??= invocation['f'];
+      if (invocation?.['key'] !== undefined && invocation['f'] === renamed['f']) renamed['key'] ??= invocation['key'];
+    }
+    if (this.#hasExpected) {
+      const { f, expected = null, value } = renamed;
+      if (f === 'cas' && value !== undefined) renamed['value'] = [expected, value];
+      // Beside any other operation, it stays an unread field.
+      if (f === 'cas' || expected === null) delete renamed[EXPECTED];
+    }
     if ('storeTimestamp' in renamed) {
       renamed['commitTimestamp'] = renamed['readTimestamp'] = renamed['storeTimestamp'];
       delete renamed['storeTimestamp'];
@@ -229,26 +277,86 @@ export class ForeignRecords {
     }
   }
 
-  #splitCall(record: Fields, line: number): void {
-    const { call, return: end, result, type, value = null, ...rest }: Record<string, unknown> = record;
-    const outcome = type === undefined ? this.outcomes.ofError(rest['error']) : type;
+  #pushWithDuration(given: Fields, line: number, duration: DurationField): void {
+    const { [duration.field]: length, call, return: end, time: _, ...record } = given;
+    this.#hasOperations = true;
+    this.unread.add({ ...record, call });
+    if (record['type'] === 'invoke' || (isTime(call) && isTime(end)))
+      throw new HistoryError('a duration needs one record for each call, with one time', { field: duration.name });
+    // Without a duration, a call may not have returned, and only its start can have been stamped.
+    const isOpen = !isTime(length);
+    const nanos = isOpen ? 0n : duration.parse(length);
+    const field = isTime(call) ? 'call' : isTime(end) ? 'return' : 'time';
+    const at = BigInt(this.#times.parse(given[field], field));
+    if (isOpen && field !== 'call' && (record['type'] ?? 'ok') === 'ok' && isNoError(record['error']))
+      throw new HistoryError('is missing, so the start of the call is unknown', { field: duration.name });
+    const stamped = {
+      record: isOpen && record['type'] !== 'fail' ? { ...record, type: 'info' } : record,
+      line,
+      at,
+      nanos,
+    };
+    if (field === 'time') this.#stamped.push(stamped);
+    else this.#events.push(...this.#eventsOf(stamped.record, line, spanOf(stamped, field)));
+  }
+
+  /** Loggers stamp the end of a call, so that is the reading unless only the other one lets the clients take turns. */
+  #placeStamped(): void {
+    const named = this.#stamped.filter(({ record }) => record['process'] !== undefined);
+    const fits = (field: Stamps['field']): boolean => takeTurns(named.map((call) => spanOf(call, field)));
+    const eventsAs = (field: Stamps['field']): readonly TimedEvent[] =>
+      this.#stamped.flatMap((call) => this.#eventsOf(call.record, call.line, spanOf(call, field)));
+    const [fitsStart, fitsEnd] = [fits('call'), fits('return')];
+    const field = fitsStart && !fitsEnd ? 'call' : 'return';
+    const asStarts = (): readonly Fields[] => {
+      const events = orderEvents(eventsAs('call'), this.#isClientIrrelevant);
+      return events.map((event) => ({ ...this.#recordOf(event, events[0]!.at), index: undefined }));
+    };
+    this.stamps = { field, otherwise: fitsStart === fitsEnd ? asStarts : undefined };
+    for (const event of eventsAs(field)) this.#events.push(event);
+  }
+
+  #recordOf({ record, at, mayBeWrapped }: TimedEvent, first: Instant): Record<string, unknown> {
+    const timed: Record<string, unknown> = { ...record, time: nanosBetween(first, at) };
+    if (mayBeWrapped && !this.#hasValueDocuments) timed['value'] = valueIn(record['value']);
+    return timed;
+  }
+
+  #splitCall(record: Fields, line: number): readonly TimedEvent[] {
+    const { call, return: end } = record;
     const from = this.#times.parse(call, 'call');
-    const isOpen = !isTime(end);
-    const to = isOpen ? from : this.#times.parse(end, 'return');
-    if (to < from)
+    const to = isTime(end) ? this.#times.parse(end, 'return') : undefined;
+    if (to !== undefined && to < from)
       throw new HistoryError(`${show(end)} is before the call at ${show(call)}; expected null if it never returned`, {
         field: 'return',
       });
+    return this.#eventsOf(record, line, { from, to });
+  }
+
+  /** The invocation and the completion of a call. Without `to`, it never returned. */
+  #eventsOf(
+    record: Fields,
+    line: number,
+    { from, to }: { from: Instant; to: Instant | undefined },
+  ): readonly TimedEvent[] {
+    const { call: _, return: __, result, type, value = null, ...rest }: Record<string, unknown> = record;
+    const outcome = type === undefined ? this.outcomes.ofError(rest['error']) : type;
+    const isOpen = to === undefined;
     // Other operations repeat their argument if they have no result, but a write may return a previous value of null.
     const isPrevious =
       result === null && outcome === 'ok' && !isOpen && WRITES.includes(rest['f']) && !Array.isArray(value);
     const returned = isPrevious ? null : (result ?? value);
     this.#hasValueDocuments ||= hasValueDocument(value);
     if (isNoError(rest['error'])) delete rest['error'];
-    this.#events.push(
+    return [
       { record: { ...rest, type: 'invoke', value }, line, at: from },
-      { record: { ...rest, type: isOpen ? 'info' : outcome, value: returned }, line, at: to, mayBeWrapped: true },
-    );
+      {
+        record: { ...rest, type: isOpen ? 'info' : outcome, value: returned },
+        line,
+        at: to ?? from,
+        mayBeWrapped: true,
+      },
+    ];
   }
 
   /** Unless sorting was asked for, a record without a time stays behind the previous one. */
@@ -293,6 +401,11 @@ export class ForeignRecords {
   }
 }
 
+function spanOf({ record, at, nanos }: StampedCall, field: Stamps['field']): Span {
+  const from = field === 'call' ? at : at - nanos;
+  return { process: record['process'], from, to: from + nanos };
+}
+
 function isType(word: unknown): boolean {
   return word === 'invoke' || COMPLETIONS.includes(word);
 }
@@ -303,7 +416,8 @@ function isType(word: unknown): boolean {
  * @param record the record after renaming
  */
 export function isLogMessage(given: Fields, record: Fields, hasStarted: boolean): boolean {
-  const isOperation = (record['f'] ?? record['value'] ?? record['key'] ?? record['call']) !== undefined;
+  const isOperation =
+    (record['f'] ?? record['value'] ?? record['key'] ?? record['call'] ?? record['result']) !== undefined;
   if (isOperation || isType(record['type'])) return false;
   return !hasStarted || 'msg' in given || 'message' in given;
 }
@@ -380,7 +494,8 @@ export function timesOf(record: unknown, names: ForeignNames = {}): readonly unk
   if (!isPlainObject(record)) return [];
   const fields = fieldNamesOf(record, names);
   const renamed = fields === undefined ? record : renameFields(record, fields);
-  const times = isCompleteCall(renamed) ? ['call', 'return'] : ['time'];
+  const hasDuration = [...(fields?.values() ?? [])].some((ours) => DURATION_FIELDS.includes(ours));
+  const times = hasDuration ? ['call', 'return', 'time'] : isCompleteCall(renamed) ? ['call', 'return'] : ['time'];
   return times.map((name) => renamed[name]).filter(isTime);
 }
 
@@ -397,6 +512,13 @@ export function mayBeForeign(records: readonly unknown[]): boolean {
   const hasWrites = records.some((record) => isPlainObject(record) && WRITES.includes(record['f']));
   return (
     first?.['type'] !== 'invoke' ||
+    records.some(mayHaveValueElsewhere) ||
     (!names.includes('value') && (hasWrites || names.some((name) => !FIELDS.includes(name))))
   );
+}
+
+function mayHaveValueElsewhere(record: unknown): boolean {
+  if (!isPlainObject(record) || (record['value'] ?? null) !== null) return false;
+  const needsValue = record['type'] === 'invoke' ? UPDATES : record['type'] === 'ok' ? READS : undefined;
+  return needsValue?.test(String(record['f'])) === true && Object.keys(record).some(isUnread);
 }

@@ -10,6 +10,7 @@ export const FORMATS = [
   'jsonl',
   'json',
   'csv',
+  'logfmt',
   'edn',
   'jepsen-text',
   'jepsen-log',
@@ -70,6 +71,10 @@ const TABLE_HEADER = new RegExp(`^(?:""|${NAME})?([,;\\t|])${NAME}(?:\\1${NAME})
 /** The header comes early, and trying a long line would take long. */
 const TABLE_HEAD_LENGTH = 4096;
 
+/** One of the first lines has three `key=value` pairs in a row. In a table, they would be in a cell. */
+const LOGFMT =
+  /^(?:[^\n,;\t|]*\n){0,5}(?:[^\n,;\t"{]|,\d{3}\b)*?(?:\b[a-z_][\w.]*=(?:"[^"\n]*"|[^\s"]*)(?: +|\r?\n)){3}/i;
+
 /** Exports that hold a history, but have no reader, and how to get one that has. */
 const OTHER_EXPORTS: readonly (readonly [start: RegExp, problem: string])[] = [
   [
@@ -123,6 +128,7 @@ export function detectFormat(head: Uint8Array): Format {
   const other = OTHER_EXPORTS.find(([pattern]) => pattern.test(start));
   if (other !== undefined) throw new HistoryError(other[1]);
   if (hasPreamble(text)) return 'jsonl';
+  if (!/^[{(;]|\bjepsen\b/.test(start) && LOGFMT.test(start)) return 'logfmt';
   // A table may have any title, but these are the beginnings of other formats.
   if (!/^(?:[{(]|;+ |\[\s*[[{]|\/\/)/.test(text) && TABLE_HEADER.test(start)) return 'csv';
   if (/^[;(#]/.test(text) && !text.startsWith('#<')) return 'edn';

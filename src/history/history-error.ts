@@ -12,6 +12,8 @@ export interface Fix {
     Partial<Readonly<Record<'encoding' | 'dateOrder' | 'timeUnit', string>>> & { readonly sort?: true };
   /** A clause that fits after "if", for flags that only the user can confirm. */
   readonly condition?: string;
+  /** Other readings that fit as well, as changes to these flags. */
+  readonly alternatives?: readonly Fix[];
 }
 
 /**

@@ -1,12 +1,20 @@
 // Reads a history from bytes, wherever they come from. `read.ts` adds files and Node's streams.
+import { quoted } from '../support/shell-words.ts';
 import { assume, type ReaderAssumption } from './assumption.ts';
 import { concat, copyOf, utf8Of } from './bytes.ts';
 import { isPlainObject } from './canonical.ts';
 import { type AssumedTimeUnit, inferTimeUnit, type TimeUnit } from './clock.ts';
-import { type Conversion, ForeignRecords, isLogMessage, mayBeForeign, timesOf } from './foreign-records.ts';
+import {
+  type Conversion,
+  ForeignRecords,
+  isLogMessage,
+  mayBeForeign,
+  type Stamps,
+  timesOf,
+} from './foreign-records.ts';
 import { detectFormat, type Format, locating, type RecordReader, type RecordSink } from './format.ts';
-import { HistoryError } from './history-error.ts';
-import { type History, Processes } from './history.ts';
+import { HistoryError, show } from './history-error.ts';
+import { History, Processes } from './history.ts';
 import { Intake, SORT_HINT } from './intake.ts';
 import { inUtf8 } from './lines.ts';
 import type { Operation } from './operation.generated.ts';
@@ -52,6 +60,7 @@ const readers: Readonly<Record<Format, () => Promise<RecordReader>>> = {
   jsonl: async () => (await import('./json/read-jsonl.ts')).readJsonl,
   json: async () => (await import('./json/read-json.ts')).readJsonArray,
   csv: async () => (await import('./table/read-table.ts')).readTable,
+  logfmt: async () => (await import('./read-logfmt.ts')).readLogfmt,
   edn: async () => (await import('./edn/read-edn.ts')).readEdn,
   'jepsen-text': async () => (await import('./jepsen/read-jepsen.ts')).readJepsenText,
   'jepsen-log': async () => (await import('./jepsen/read-jepsen.ts')).readJepsenLog,
@@ -130,13 +139,20 @@ export interface Input {
 }
 
 /** Formats that do not define the unit of their times. */
-const FORMATS_WITHOUT_UNIT: readonly Format[] = ['jsonl', 'json', 'csv', 'edn'];
+const FORMATS_WITHOUT_UNIT: readonly Format[] = ['jsonl', 'json', 'csv', 'logfmt', 'edn'];
 
 /** Formats of logs and tables that any program may have written. In Jepsen's, the order and the fields are certain. */
-export const FREE_FORMATS: readonly Format[] = ['jsonl', 'json', 'csv'];
+export const FREE_FORMATS: readonly Format[] = ['jsonl', 'json', 'csv', 'logfmt'];
 
 /** Formats in which a truncated line may still be valid. */
-const FORMATS_WITH_OPEN_LINES: readonly Format[] = ['csv', 'jepsen-text', 'jepsen-log', 'awdit', 'dbcop-text'];
+const FORMATS_WITH_OPEN_LINES: readonly Format[] = [
+  'csv',
+  'logfmt',
+  'jepsen-text',
+  'jepsen-log',
+  'awdit',
+  'dbcop-text',
+];
 const NEWLINE = 10;
 const CARRIAGE_RETURN = 13;
 
@@ -297,9 +313,29 @@ function assumptionsOf(input: Input, records: ForeignRecords, remarks: readonly 
     );
   if (records.charges.count > 0) assumptions.push(assume.declared('each row is a charge that the service has stored'));
   if (!FREE_FORMATS.includes(format)) return assumptions;
-  assumptions.push(...records.unread.assumptions(conversion.sorted === false));
+  const isExport = format === 'csv' || format === 'logfmt' || conversion.names !== undefined;
+  assumptions.push(...records.unread.assumptions(conversion.sorted === false, isExport));
+  if (records.stamps !== undefined) assumptions.push(guessStamps(input, records.stamps));
   const order = guessOrder(input, records);
   return order === undefined ? assumptions : [...assumptions, order];
+}
+
+/** Whether the only time of a call is its start or its end is a guess, unless only one of them fits. */
+function guessStamps({ intake, conversion }: Input, { field, otherwise }: Stamps): FixableGuess {
+  const [name = 'time'] = [...conversion.names!.fields!].find(([, ours]) => ours === 'time') ?? [];
+  const text = `the field ${show(name)} gives the ${field === 'call' ? 'start' : 'end'} of each call`;
+  if (otherwise === undefined) return assume.declared(`${text}, since the calls of a client would overlap otherwise`);
+  const [asEnd, asStart] = [`${name}=return`, `${name}=call`];
+  const advice = `If it does, add --map ${quoted(asEnd)}. If it gives the start, add --map ${quoted(asStart)}`;
+  const guess = assume.guessed(text, advice, () => {
+    const other = new Intake({ renumber: true, independent: intake.independent });
+    return new History(
+      otherwise().map((record) => other.accept(record)),
+      { approximateTime: true },
+    );
+  });
+  const alternatives = [{ flags: { map: [asStart] }, condition: `${name} is when each call began` }];
+  return { ...guess, fix: { flags: { map: [asEnd] }, condition: `${name} is when each call ended`, alternatives } };
 }
 
 /** The order of the file is a guess if its times contradict it. */

@@ -40,6 +40,9 @@ export const FIELDS: readonly string[] = [
   ...PAYMENT_FIELDS,
 ];
 
+/** The target for the value that a `cas` compares with. A field of this name means nothing unless it is mapped. */
+export const EXPECTED = 'expected';
+
 /** Begins a target that is a field of the value, such as `value.amount`. */
 export const IN_VALUE = 'value.';
 
@@ -54,7 +57,8 @@ export function renameFields(record: Fields, fields: ReadonlyMap<string, string>
   for (const [theirs, ours] of fields) {
     const value = fieldAt(record, theirs);
     if (value === undefined) continue;
-    if (!ours.startsWith(IN_VALUE)) setOwn(renamed, ours, value);
+    // Several columns may give one field, each for its own operations.
+    if (!ours.startsWith(IN_VALUE)) setOwn(renamed, ours, value ?? renamed[ours] ?? null);
     else if (value !== null) parts.push([ours.slice(IN_VALUE.length), value]);
   }
   if (parts.length > 0)

@@ -81,6 +81,11 @@ export function hasGuesses(job: CheckJob): boolean {
   return job.assumed().some(({ kind }) => kind === 'guessed');
 }
 
+/** Whether other flags might decide what these leave unknown. Call this only after the file has been read. */
+export function mayReadOtherwise(job: CheckJob): boolean {
+  return job.assumed().some((one) => one.kind === 'guessed' || 'fix' in one);
+}
+
 /**
  * Checks the other reading of each guess about the file, and leaves the findings standing that are the same under it.
  *

@@ -22,6 +22,10 @@ export function orderIn(payment: Fields): unknown {
   return ORDER_FIELDS.map((name) => payment[name]).find((order) => isName(order) && order !== '');
 }
 
+function missingIn(value: unknown, names: readonly string[]): readonly string[] {
+  return isFields(value) ? names.filter((name) => (value[name] ?? null) === null) : [];
+}
+
 const NAMES = '"idempotencyKey": string or number, "account": string or number';
 export const ADVICE_ON_NAMES = 'Translate other field names with --map (`names`)';
 
@@ -30,6 +34,12 @@ export const REQUEST_SHAPES: Readonly<Record<string, CallShape>> = {
     argument: {
       expected: `{${NAMES}, "amount": number or decimal string, without a currency sign}, or "order" in place of the key. ${ADVICE_ON_NAMES}`,
       fits: (value) => isPayment(value) && isName(value['idempotencyKey'] ?? orderIn(value)),
+      missing: (value) =>
+        missingIn(value, [
+          'account',
+          'amount',
+          ...(isFields(value) && orderIn(value) !== undefined ? [] : ['idempotencyKey']),
+        ]),
     },
   },
   refund: {
@@ -40,6 +50,7 @@ export const REQUEST_SHAPES: Readonly<Record<string, CallShape>> = {
         isName(value['idempotencyKey']) &&
         isName(value['charge']) &&
         (unitsOf(value['amount']) ?? 0n) > 0n,
+      missing: (value) => missingIn(value, ['account', 'amount', 'idempotencyKey', 'charge']),
     },
   },
 };

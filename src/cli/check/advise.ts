@@ -1,5 +1,5 @@
 // Shows how a table or a log was understood, and finds a command that reads it.
-import type { CheckJob } from '../../actions/check/check.ts';
+import { type CheckJob, resultOfCheck, underGuesses } from '../../actions/check/check.ts';
 import { checkGuarantees } from '../../checkers/core/claims/check-claim.ts';
 import { isPlainObject } from '../../history/canonical.ts';
 import { fieldNamesOf } from '../../history/foreign-records.ts';
@@ -30,12 +30,24 @@ export interface Rereadable {
   readonly prepare: (options: CheckOptions) => Promise<CheckJob>;
 }
 
+/** A fix that may also choose another check. */
+interface Advice extends Fix {
+  readonly check?: Pick<CheckOptions, 'workload' | 'spec'>;
+  readonly flags: Fix['flags'] & Pick<CheckOptions, 'lastReadsFinal'>;
+}
+
+/** An export has no marks on its final reads. */
+const LAST_READS_FINAL: Advice = {
+  flags: { lastReadsFinal: true },
+  condition: 'the store had had time to catch up before the last reads',
+};
+
 /** What came of one set of flags. */
 interface Attempt {
-  /** Whether the check reached a verdict that rests on no guess of the reader. */
-  readonly works: boolean;
-  readonly fix: Fix | undefined;
-  /** Why the file was refused. */
+  /** Set if the check reached a verdict that rests on no guess of the reader. */
+  readonly verdict?: string;
+  readonly fix: Advice | undefined;
+  /** Why the file was refused or doubted. */
   readonly problem?: string;
   /** The first rows, as operations. */
   readonly rows: readonly string[];
@@ -55,9 +67,10 @@ export async function adviseOnFile(
   const { isTable, records } = await sampleOf(file, job);
   // A broken history in another format may be huge, so don't read it again in vain.
   const isHopeless = refusal !== undefined && refusal.fix === undefined && !isTable;
-  if (isHopeless && sameFlags(given, withFix(given, namesFor(records, job)))) return [];
+  if (isHopeless && sameFlags(given, withFix(given, namesFor(records, job, given)))) return [];
 
   const conditions: string[] = [];
+  const alternatives: Fix[] = [];
   let options = given;
   let attempt = await attemptWith(file, options);
   const asGiven = attempt.rows;
@@ -65,43 +78,80 @@ export async function adviseOnFile(
     const next = withFix(options, attempt.fix);
     if (sameFlags(next, options)) break;
     if (attempt.fix.condition !== undefined) conditions.push(attempt.fix.condition);
+    alternatives.push(...(attempt.fix.alternatives ?? []));
     options = next;
     attempt = await attemptWith(file, options);
   }
 
-  const isSolved = attempt.works && options !== given;
+  const isSolved = attempt.verdict !== undefined && options !== given;
   const lines: string[] = [];
   if (asGiven.length > 0) lines.push('the first rows were read as:', ...indented(asGiven));
   else if (isSolved) lines.push('with the flags below, the first rows are read as:', ...indented(attempt.rows));
   else if (records.length > 0)
     lines.push('the first rows are:', ...indented(records.slice(0, ROWS_SHOWN).map(fieldsText)));
   const when = conditions.length === 0 ? '' : `if ${conditions.join(', and ')}, `;
-  if (isSolved) lines.push(`${when}try: ${checkCommand(job.file, options)}`);
-  else if (options !== given && attempt.problem !== undefined)
-    lines.push(`${checkCommand(job.file, options)} gets further, but stops at: ${attempt.problem}`);
+  if (isSolved) {
+    const rivals = await rivalsOf(file, options, attempt, alternatives);
+    if (rivals.length > 0)
+      lines.push('the file can be read in several ways, and the verdict depends on which is meant:');
+    lines.push(`${when}try: ${checkCommand(job.file, options)}`);
+    for (const rival of rivals)
+      lines.push(`if instead ${rival.condition}, try: ${checkCommand(job.file, withFix(options, rival))}`);
+  } else if (options !== given && attempt.problem !== undefined)
+    lines.push(`${when}${checkCommand(job.file, options)} gets further, but stops at: ${attempt.problem}`);
   return indented(lines);
+}
+
+/** The other readings that work too, but give another verdict. */
+async function rivalsOf(
+  file: Rereadable,
+  options: CheckOptions,
+  { verdict }: Attempt,
+  alternatives: readonly Fix[],
+): Promise<readonly Fix[]> {
+  const rivals: Fix[] = [];
+  for (const alternative of alternatives) {
+    const other = await attemptWith(file, withFix(options, alternative));
+    if (other.verdict !== undefined && other.verdict !== verdict) rivals.push(alternative);
+  }
+  return rivals;
 }
 
 async function attemptWith(file: Rereadable, options: CheckOptions): Promise<Attempt> {
   const operations: Operation[] = [];
   const lines: number[] = [];
   const job = await file.prepare(options);
+  const inferred = async (): Promise<Advice | undefined> => {
+    const fix = namesFor((await sampleOf(file, job)).records, job, options);
+    return sameFlags(options, withFix(options, fix)) ? undefined : fix;
+  };
   try {
     const input = await inputOf(await file.open(job.read.encoding), job.read);
     const { hasRealTime } = await visitOperations({ ...input, lines: undefined }, job.read, (operation, line) => {
       operations.push(operation);
       lines.push(line);
     });
-    const guesses = job.assumed().filter(({ kind }) => kind === 'guessed');
-    if (guesses.length === 0)
-      checkGuarantees(new History(operations, { approximateTime: true, hasRealTime }), job.claim);
-    // Deciding one guess may settle the others.
-    const [fix] = guesses.flatMap((guess: FixableGuess) => guess.fix ?? []);
-    return { works: guesses.length === 0, fix, rows: firstRows(operations, lines) };
+    const rows = firstRows(operations, lines);
+    const assumed: readonly FixableGuess[] = job.assumed();
+    const guesses = assumed.filter((one) => one.kind === 'guessed');
+    const history = new History(operations, { approximateTime: true, hasRealTime });
+    const canDecide = guesses.every(({ otherwise }) => otherwise !== undefined);
+    const findings = canDecide ? checkGuarantees(history, job.claim) : [];
+    const verdict = canDecide ? resultOfCheck(job, underGuesses(job, history, findings)).verdict : 'unknown';
+    if (verdict !== 'unknown') return { verdict, fix: undefined, rows };
+    // The cells of all columns show more than one guess does. Deciding one guess may settle the others.
+    const needsFinalReads = findings.some(
+      (one) => one.verdict.verdict === 'unknown' && one.verdict.reason.includes(flagOf('lastReadsFinal')),
+    );
+    const ofGuess = guesses.find((guess) => guess.fix !== undefined)?.fix;
+    const fix = (await inferred()) ?? (needsFinalReads ? LAST_READS_FINAL : ofGuess);
+    const [guess] = guesses;
+    if (guess === undefined) return { verdict, fix, rows };
+    return { fix, problem: `it is only a guess that ${guess.text}. ${guess.advice}`, rows };
   } catch (error) {
     if (!(error instanceof HistoryError || error instanceof UsageError)) throw error;
-    const fix = (error instanceof HistoryError && error.fix) || namesFor((await sampleOf(file, job)).records, job);
-    return { works: false, fix, problem: error.message, rows: firstRows(operations, lines) };
+    const fix = (error instanceof HistoryError && error.fix) || (await inferred());
+    return { fix, problem: error.message, rows: firstRows(operations, lines) };
   }
 }
 
@@ -122,24 +172,36 @@ async function sampleOf(
   }
 }
 
-function namesFor(records: readonly Fields[], { read, spec, claim }: CheckJob): Fix {
+function namesFor(records: readonly Fields[], { read, spec, claim }: CheckJob, { workload }: CheckOptions): Advice {
   // The names of Porcupine's records are known already.
-  if (read.renumber === false || fieldNamesOf(records[0] ?? {}, {}) !== undefined) return { flags: {} };
-  return suggestNames(records, read.names ?? {}, spec?.operations ?? Object.keys(claim.operations ?? {}));
+  if (read.renumber === false || records.length === 0 || fieldNamesOf(records[0]!, {}) !== undefined)
+    return { flags: {} };
+  const { hasKeys, hasCas, ...fix } = suggestNames(
+    records,
+    read,
+    spec?.operations ?? Object.keys(claim.operations ?? {}),
+  );
+  if (hasKeys || workload !== 'lin-kv') return fix;
+  return { ...fix, check: hasCas ? { spec: 'cas-register' } : { workload: 'register' } };
 }
 
 function withFix(
   options: CheckOptions,
-  { flags: { map = [], rename = [], ignoreField = [], ...others } }: Fix,
+  { flags: { map = [], rename = [], ignoreField = [], ...others }, check }: Advice,
 ): CheckOptions {
-  const fixed = { ...options, ...others };
-  for (const [name, added] of [
-    ['map', map],
-    ['rename', rename],
-    ['ignoreField', ignoreField],
-  ] as const)
-    if (added.length > 0)
-      fixed[name] = [[...new Set([...(options[name] ?? []).flatMap((one) => one.split(',')), ...added])].join()];
+  const { workload: _, ...withoutCheck } = options;
+  const fixed = { ...(check ? { ...check, ...withoutCheck } : options), ...others };
+  const nameIn = (pair: string): string => pair.split('=')[0]!;
+  for (const [name, added, replaced] of [
+    ['map', map, [...map, ...ignoreField]],
+    ['rename', rename, rename],
+    ['ignoreField', ignoreField, ignoreField],
+  ] as const) {
+    if (added.length === 0) continue;
+    const given = (options[name] ?? []).flatMap((one) => one.split(','));
+    const kept = given.filter((one) => added.includes(one) || !replaced.map(nameIn).includes(nameIn(one)));
+    fixed[name] = [[...new Set([...kept, ...added])].join()];
+  }
   return fixed;
 }
 

@@ -1,8 +1,9 @@
 import { TIME_UNITS } from '../../history/clock.ts';
 import { DATE_ORDERS } from '../../history/dates.ts';
+import { DURATION_FIELDS } from '../../history/durations.ts';
 import { FORMATS } from '../../history/format.ts';
 import type { ReadOptions } from '../../history/input.ts';
-import { FIELDS, IN_VALUE } from '../../history/rename-fields.ts';
+import { EXPECTED, FIELDS, IN_VALUE } from '../../history/rename-fields.ts';
 import { flagOf } from '../../history/text/plain-text.ts';
 import { UsageError } from '../../support/errors.ts';
 import { parseName } from '../../support/unknown-name-error.ts';
@@ -107,7 +108,8 @@ export function parseReadOptions(given: CheckOptions): ReadOptions {
     );
   const fields = map && parsePairs('--map', map, 'ts=time');
   for (const field of fields?.values() ?? [])
-    if (!field.startsWith(IN_VALUE)) parseName('operation field', field, [...FIELDS, `${IN_VALUE}NAME`]);
+    if (!field.startsWith(IN_VALUE))
+      parseName('operation field', field, [...FIELDS, EXPECTED, ...DURATION_FIELDS, `${IN_VALUE}NAME`]);
   const words = rename && parsePairs('--rename', rename, 'put=write');
   return {
     ...(format !== undefined && { format: parseName('format', format, FORMATS) }),

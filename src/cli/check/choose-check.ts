@@ -66,8 +66,14 @@ export async function chooseCheck(
   // without updating its streaming variants.
   const needsHistory = flags.claim !== undefined;
   const sole = needsHistory || claim.guarantees.length > 1 ? undefined : claim.guarantees[0];
+  const [onlyOperation, ...otherOperations] = Object.keys(claim.operations ?? {});
   const check = {
-    read: { ...read, ...subject.read, ...sole?.reading },
+    read: {
+      ...(onlyOperation !== undefined && otherOperations.length === 0 && { onlyOperation }),
+      ...read,
+      ...subject.read,
+      ...sole?.reading,
+    },
     claim,
     needsHistory,
     isNarrowed: flags.claim !== undefined && flags.guarantee === undefined,

@@ -2,7 +2,7 @@ import type { Spec } from '../../checkers/linearizability/spec.ts';
 import { convertingErrors } from '../../checkers/linearizability/spec-hints/by-key.ts';
 import { requireFields, UsageError } from '../../support/errors.ts';
 import { existsSync, statSync } from 'node:fs';
-import { type CheckJob, hasGuesses } from '../../actions/check/check.ts';
+import { type CheckJob, mayReadOtherwise } from '../../actions/check/check.ts';
 import { checkFiles } from '../../actions/check/check-files.ts';
 import { withProgressLines } from '../../actions/check/still-working.ts';
 import { HistoryError } from '../../history/history-error.ts';
@@ -61,7 +61,7 @@ export const CHECK: CommandDefinition = {
       if (paths.length > 1) refuseFlags(given, ['dot', 'visualize'], 'requires a single history');
       try {
         const code = await checkFiles(jobs, { ...options, threads: flags.workers }, terminal, input);
-        for (const { file } of code === exitCodeOf('unknown') ? jobs.filter(hasGuesses) : [])
+        for (const { file } of code === exitCodeOf('unknown') ? jobs.filter(mayReadOtherwise) : [])
           for (const line of await advise(file, options, load))
             (options.json ? terminal.err : terminal.out)(`${line}\n`);
         return code;

@@ -32,6 +32,8 @@ export interface Shape {
   /** Description for messages: `a pair [old, new]`. */
   readonly expected: string;
   fits(value: unknown): boolean;
+  /** The required fields that a value does not have. */
+  missing?(value: unknown): readonly string[];
   /** Set if the result is a list. `null` then means an empty list, which is how Go and Clojure write it. */
   readonly isList?: boolean;
 }
@@ -85,8 +87,11 @@ export function findInvalidValue(
   result: unknown,
 ): InvalidValue | undefined {
   const shape = shapes?.[f];
-  if (shape?.argument?.fits(argument) === false)
-    return invalid('argument', argument, `${f} takes ${shape.argument.expected}`);
+  if (shape?.argument?.fits(argument) === false) {
+    const missing = shape.argument.missing?.(argument) ?? [];
+    const lack = missing.length === 0 ? '' : `it has no ${missing.map(show).join(' and no ')}; `;
+    return invalid('argument', argument, `${lack}${f} takes ${shape.argument.expected}`);
+  }
   // Allow an argument that equals the result. Knossos records operations that way, as do files without invocations.
   if (
     !isEmpty(argument) &&
