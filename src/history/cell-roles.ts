@@ -3,6 +3,7 @@ import { isPlainObject } from './canonical.ts';
 import { parseDate, withYearFirst } from './dates.ts';
 import { errorName } from './error-names.ts';
 import { outcomeIn } from './outcome-words.ts';
+import type { Fields } from './text/values.ts';
 
 /** Operations that show nothing without their results. */
 export const READS: RegExp = /^(?:read|get|dequeue|pop|take|poll|fetch|drain|generate)$/;
@@ -36,6 +37,38 @@ export function separatesValues(calls: readonly KeyedValue[]): boolean | undefin
   const matches = calls.flatMap(({ isRead, value, cell }) =>
     isRead ? itemsOf(value).flatMap((item) => written.get(item)?.has(cell) ?? []) : [],
   );
+  return areMostlyTrue(matches);
+}
+
+/** Whether the reads of a counter are nearer to the sum within their cell than to that of all additions. */
+export function separatesSums(calls: readonly KeyedValue[]): boolean | undefined {
+  const sums = new Map<unknown, number>();
+  let total = 0;
+  let votes = 0;
+  for (const { isRead, value, cell } of calls) {
+    const own = sums.get(cell) ?? 0;
+    const amount = Number(value ?? (isRead ? 0 : 1));
+    if (isRead) votes += Math.sign(Math.abs(amount - total) - Math.abs(amount - own));
+    else {
+      sums.set(cell, own + amount);
+      total += amount;
+    }
+  }
+  return votes > 0 ? true : votes < 0 ? false : undefined;
+}
+
+/** Whether each client releases in the cell in which it has acquired. */
+export function separatesLocks(calls: readonly Fields[], name: string): boolean | undefined {
+  const held = new Map<unknown, Set<unknown>>();
+  const matches = calls.flatMap(({ f, process, type, [name]: cell }) => {
+    if (type === 'invoke') return [];
+    if (f === 'acquire') held.set(process, (held.get(process) ?? new Set()).add(cell));
+    return f === 'release' ? (held.get(process)?.delete(cell) ?? []) : [];
+  });
+  return areMostlyTrue(matches);
+}
+
+function areMostlyTrue(matches: readonly boolean[]): boolean | undefined {
   if (matches.length === 0) return undefined;
   return matches.filter((isMatch) => !isMatch).length <= MAX_STRAY_SHARE * matches.length;
 }

@@ -160,6 +160,7 @@ export class ForeignRecords {
     if (onlyOperation !== undefined && !('f' in record) && record['process'] !== 'nemesis')
       record = { ...record, f: onlyOperation };
     if (this.#duration !== undefined) return this.#pushWithDuration(record, line, this.#duration);
+    if ('result' in record && !('call' in record)) record = this.#asCompletion(record);
     // Without invocations, the position of a line means nothing. Transactions are too many to hold, and need no order.
     if (!this.#hasOperations && isTimedCompletion(record)) this.#sorted = this.#options.sorted ?? true;
     this.#hasOperations = true;
@@ -275,6 +276,17 @@ export class ForeignRecords {
       if (Array.isArray(steps) && steps.every(Array.isArray))
         renamed[name] = steps.map(([f, ...rest]: unknown[]) => [this.#unused.translate(f), ...rest]);
     }
+  }
+
+  /** A record with a result is a completion, and that of a read has the result as its value. */
+  #asCompletion(record: Fields): Fields {
+    const { result, ...rest } = record;
+    const isRead = READS.test(String(record['f'])) && (record['value'] ?? null) === null;
+    const completion = isRead ? { ...rest, value: result } : record;
+    // Ids that were handed out need no outcome.
+    return record['f'] === 'generate' && this.#displacesResult && (result ?? null) !== null
+      ? { type: 'ok', ...completion }
+      : completion;
   }
 
   #pushWithDuration(given: Fields, line: number, duration: DurationField): void {
@@ -520,5 +532,5 @@ export function mayBeForeign(records: readonly unknown[]): boolean {
 function mayHaveValueElsewhere(record: unknown): boolean {
   if (!isPlainObject(record) || (record['value'] ?? null) !== null) return false;
   const needsValue = record['type'] === 'invoke' ? UPDATES : record['type'] === 'ok' ? READS : undefined;
-  return needsValue?.test(String(record['f'])) === true && Object.keys(record).some(isUnread);
+  return needsValue?.test(String(record['f'])) === true && ('result' in record || Object.keys(record).some(isUnread));
 }

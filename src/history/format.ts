@@ -66,7 +66,7 @@ export const OPERATION_START: RegExp = /^(?:-?\d+|:[\w.*+!?/-]+)\s+:(?:invoke|ok
 const DBCOP_TEXT = /^(?:(?:\/\/[^\n]*|-+[\t\r ]*)\n\s*)*\[\s*[\p{L}\p{N}_]+[:=]=/u;
 
 /** The header of a table: a line of three or more names, with the same separator between them. */
-const NAME = String.raw` *"?[\p{L}_][^,;\t|"[\]{}\r\n]*"? *`;
+const NAME = String.raw` *"?[\p{L}_@][^,;\t|"[\]{}\r\n]*"? *`;
 const TABLE_HEADER = new RegExp(`^(?:""|${NAME})?([,;\\t|])${NAME}(?:\\1${NAME})+\\1*$`, 'mu');
 /** The header comes early, and trying a long line would take long. */
 const TABLE_HEAD_LENGTH = 4096;

@@ -1,7 +1,16 @@
 // A field that nothing reads is guessed to mean nothing. That is doubtful if it could give what the records lack.
 import { quoted } from '../support/shell-words.ts';
 import { assume, type ReaderAssumption } from './assumption.ts';
-import { isDate, itemsOf, MAX_OUTCOMES, READS, separatesValues, UPDATES } from './cell-roles.ts';
+import {
+  isDate,
+  itemsOf,
+  MAX_OUTCOMES,
+  READS,
+  separatesLocks,
+  separatesSums,
+  separatesValues,
+  UPDATES,
+} from './cell-roles.ts';
 import { History } from './history.ts';
 import { type Fix, show } from './history-error.ts';
 import { isExtraField } from './intake.ts';
@@ -60,7 +69,7 @@ export class UnreadFields {
   /** The fields that gave an outcome without being mapped. */
   readonly #outcomes: ReadonlySet<string>;
   readonly #data = new Map<unknown, Data>();
-  /** The first few words that each operation other than a read has returned. */
+  /** The first few words that each operation has returned. */
   readonly #replies = new Map<unknown, Set<string>>();
   readonly #sample: Fields[] = [];
   readonly #has = { call: false, invocation: false, outcome: false, key: false, time: false };
@@ -109,7 +118,7 @@ export class UnreadFields {
   #addData({ f, type, value, result }: Fields): void {
     const isUpdate = UPDATES.test(f as string);
     if (type === 'invoke' ? READS.test(f as string) : isUpdate && this.#has.invocation) return;
-    if (typeof result === 'string' && result !== value && (isUpdate || f === 'acquire' || f === 'release')) {
+    if (typeof result === 'string' && result !== value) {
       const words = this.#replies.getOrInsertComputed(f, () => new Set());
       if (words.size <= MAX_OUTCOMES) words.add(result);
     }
@@ -148,6 +157,7 @@ export class UnreadFields {
       : (named('key').find(({ contents }) => contents.size > 1) ?? likeKeys.find((field) => this.#mayBeKey(field)));
     const time = this.#has.time || isOrderDeclared ? undefined : named('time').find((field) => !field.isAscending);
     const [duration] = this.#has.invocation || this.#sample.some(hasReturn) ? [] : named('duration');
+    const written = new Set(this.#sample.flatMap(({ f, value }) => (UPDATES.test(String(f)) ? itemsOf(value) : [])));
     return [
       ...[...this.#outcomes].map((name) => assume.declared(`the field ${show(name)} gives the outcomes`)),
       ...(values ? [guessAbout(values, 'values', isResult ? 'result' : 'value')] : []),
@@ -157,7 +167,7 @@ export class UnreadFields {
       ...(time ? [guessAbout(time, 'times', 'time')] : []),
       ...(duration && this.#has.time ? [noteDuration(duration)] : []),
       ...outcomes.map((field) => this.#guessOutcomes(field)),
-      ...[...this.#replies].filter(mayBeRefusals).map(guessSuccesses),
+      ...[...this.#replies].filter(([f, words]) => mayBeRefusals(f, words.difference(written))).map(guessSuccesses),
     ];
   }
 
@@ -202,12 +212,15 @@ export class UnreadFields {
     const isRepeated = contents.size > 1 && 2 * cells.size <= this.#sample.length;
     if (!isRepeated || (count < this.#count && this.#isOfSome(field)) || isDate(last)) return false;
     if (typeof last === 'boolean' || this.#data.has('generate') || usualField(name) === 'duration') return false;
-    const calls = this.#sample.map(({ f, value, result, [name]: cell }) => {
+    const completed = this.#sample.filter(
+      ({ f, type }) => !this.#has.invocation || (type === 'invoke') !== READS.test(String(f)),
+    );
+    const calls = completed.map(({ f, value, result, [name]: cell }) => {
       const isRead = READS.test(String(f));
-      return { isRead, value: isRead ? (result ?? value) : value, cell };
+      return { isRead, value: isRead ? (result ?? value) : f === 'decrement' ? -Number(value ?? 1) : value, cell };
     });
-    // The reads of a counter return sums, which equal an argument only by chance.
-    const evidence = this.#isCounter() ? undefined : separatesValues(calls);
+    const separates = this.#isCounter() ? separatesSums : separatesValues;
+    const evidence = this.#data.has('acquire') ? separatesLocks(this.#sample, name) : separates(calls);
     return evidence ?? (!isCircumstance(name) && usualField(name) !== 'process');
   }
 
@@ -257,8 +270,10 @@ export class UnreadFields {
 }
 
 /** A write may return the previous value, and any call an id, but a few plain words are more likely outcomes. */
-function mayBeRefusals([f, replies]: readonly [unknown, ReadonlySet<string>]): boolean {
+function mayBeRefusals(f: unknown, replies: ReadonlySet<string>): boolean {
   const words = [...replies];
+  if (READS.test(String(f))) return words.some(outcomeOfWord);
+  if (!UPDATES.test(String(f)) && f !== 'acquire' && f !== 'release') return false;
   if (words.some((word) => (outcomeOfWord(word) ?? 'ok') !== 'ok')) return true;
   const mayBeValues = (f === 'write' || f === 'put') && !words.some(outcomeOfWord);
   return !mayBeValues && words.length > 1 && words.length <= MAX_OUTCOMES && !words.some((word) => /\d/.test(word));
@@ -268,7 +283,7 @@ function guessSuccesses([f, replies]: readonly [unknown, ReadonlySet<string>]): 
   const text = `each ${String(f)} succeeded, whether it returned ${[...replies].map(show).join(' or ')}`;
   return assume.guessed(
     text,
-    'If these are outcomes, map their field to type. If not, add --ignore-field result',
+    'If these are outcomes, map their field to type. If they mean nothing, add --ignore-field result',
     undefined,
   );
 }
@@ -302,7 +317,9 @@ function guessAbout({ name }: Unread, what: string, ours: string): FixableGuess 
   const advice = `If it does, add --map ${quoted(pair)}. If not, add --ignore-field ${quoted(name)}`;
   const guess = assume.guessed(`the field ${show(name)} does not give the ${what}`, advice, undefined);
   const isUsual = usualField(name) !== undefined;
-  return { ...guess, fix: { flags: { map: [pair] }, ...(!isUsual && { condition: `${name} gives the ${what}` }) } };
+  const alternatives = [{ flags: { ignoreField: [name] }, condition: `${name} does not give the ${what}` }];
+  const doubt = { condition: `${name} gives the ${what}`, ...(ours === 'key' && { alternatives }) };
+  return { ...guess, fix: { flags: { map: [pair] }, ...(!isUsual && doubt) } };
 }
 
 function guessNulls(f: string): FixableGuess {

@@ -197,10 +197,12 @@ function withFix(
     ['rename', rename, rename],
     ['ignoreField', ignoreField, ignoreField],
   ] as const) {
-    if (added.length === 0) continue;
+    if (replaced.length === 0 || (added.length === 0 && options[name] === undefined)) continue;
     const given = (options[name] ?? []).flatMap((one) => one.split(','));
     const kept = given.filter((one) => added.includes(one) || !replaced.map(nameIn).includes(nameIn(one)));
-    fixed[name] = [[...new Set([...kept, ...added])].join()];
+    const all = [...new Set([...kept, ...added])];
+    if (all.length > 0) fixed[name] = [all.join()];
+    else delete fixed[name];
   }
   return fixed;
 }

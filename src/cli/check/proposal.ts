@@ -41,7 +41,7 @@ export class Proposal {
 
   /** The columns that have no role, not even by their names. */
   get free(): readonly string[] {
-    return this.names.filter((name) => this.isOpen(name) && (/^(?:type|amount)$/.test(name) || !FIELDS.includes(name)));
+    return this.names.filter((name) => this.isOpen(name) && (name === 'amount' || !FIELDS.includes(name)));
   }
 
   /** Gives a role that no column has yet to the first free one that fits. By default, its name must suggest it. */

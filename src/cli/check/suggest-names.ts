@@ -1,25 +1,18 @@
 // Proposes `--map` and `--rename` for a table or a log. The cells decide the role of a column, and its name breaks ties.
 import { isPlainObject } from '../../history/canonical.ts';
-import {
-  isDate,
-  itemsOf,
-  likelyOutcomes,
-  MAX_OUTCOMES,
-  READS,
-  separatesValues,
-  UPDATES,
-} from '../../history/cell-roles.ts';
+import { isDate, MAX_OUTCOMES, READS, separatesValues, UPDATES } from '../../history/cell-roles.ts';
 import type { Fix } from '../../history/history-error.ts';
 import type { ReadOptions } from '../../history/input.ts';
-import { outcomeFieldNamed, outcomeIn, outcomeOfWord } from '../../history/outcome-words.ts';
+import { outcomeFieldNamed, outcomeOfWord } from '../../history/outcome-words.ts';
 import { PAYMENT_FIELDS } from '../../history/payment-names.ts';
-import { isNoError } from '../../history/record-outcomes.ts';
 import { EXPECTED } from '../../history/rename-fields.ts';
 import type { Fields } from '../../history/text/values.ts';
 import { isCircumstance, usualField } from '../../history/usual-names.ts';
 import { flattened, Proposal } from './proposal.ts';
 import { operationFor } from './suggest-operations.ts';
+import { proposeOutcomes, soundRows } from './suggest-outcomes.ts';
 import { proposeDurationUnit, proposeTimes, takesTurns } from './suggest-times.ts';
+import { proposeValues } from './suggest-values.ts';
 
 const COMPLETION = /return|end|response|reply|complet|finish|done|rec(?:ei)?v|^res/i;
 const INVOCATION = /invo|call|start|begin|req|sen[td]/i;
@@ -92,29 +85,16 @@ function hasFewWords(proposal: Proposal, name: string, most = MAX_OUTCOMES): boo
 function proposeOperations(proposal: Proposal, operations: readonly string[]): void {
   const known = (name: string): number =>
     new Set(proposal.distinct(name).flatMap((word) => operationFor(proposal.translate(word), operations) ?? [])).size;
-  // The operation decides which cells of a row are empty.
-  const decidesCells = (name: string): boolean => {
-    const shapeOf = (row: Fields): string => proposal.names.filter((one) => (row[one] ?? null) !== null).join();
-    const groups = [...Map.groupBy(proposal.rows, (row) => row[name]).values()];
-    const isOutcome = proposal.distinct(name).some((word) => typeFor(String(word)) !== undefined);
-    return (
-      !isOutcome &&
-      groups.every(({ length }) => length > 1) &&
-      new Set(groups.map(([row]) => shapeOf(row!))).size > 1 &&
-      groups.length <= operations.length
-    );
+  const scoreOf = (name: string): number => {
+    const words = proposal.distinct(name).map(String);
+    const isFew = words.length <= operations.length && !words.some((word) => typeFor(word) !== undefined);
+    const isNamed = usualField(name) === 'f' || (isFew && /(?:type|kind|event|rpc|query|^name|endpoint)$/i.test(name));
+    return 2 * known(name) + 1.5 * Number(isNamed) + Number(isFew && decidesCells(proposal, name));
   };
   const [best] = proposal.names
-    .filter(
-      (name) =>
-        proposal.isOpen(name) &&
-        !/^(?:key|value|error|process)$/.test(name) &&
-        hasFewWords(proposal, name, 4 * MAX_OUTCOMES),
-    )
-    .map((name) => ({
-      name,
-      score: 2 * known(name) + 1.5 * Number(usualField(name) === 'f') + Number(decidesCells(name)),
-    }))
+    .filter((name) => proposal.isOpen(name) && !/^(?:key|value|error|process)$/.test(name))
+    .filter((name) => hasFewWords(proposal, name, 4 * MAX_OUTCOMES))
+    .map((name) => ({ name, score: scoreOf(name) }))
     .sort((a, b) => b.score - a.score);
   if (proposal.nameOf('f') === undefined && best !== undefined && best.score > 0) proposal.map.set(best.name, 'f');
   proposal.choose('f');
@@ -123,20 +103,46 @@ function proposeOperations(proposal: Proposal, operations: readonly string[]): v
   if (name === undefined) return;
   const words = proposal.distinct(name);
   for (const word of words) proposal.proposeWord(word, operationFor(String(word), operations));
-  // If one word is left, and the check lacks its update or its read, the word most likely stands for that.
-  const [left, ...more] = words.filter((word) => !operations.includes(proposal.translate(word)));
-  const missing = [UPDATES, READS, /^acquire$/, /^release$/].flatMap((kind) =>
-    words.some((word) => word !== left && kind.test(proposal.translate(word)))
-      ? []
-      : (operations.find((f) => kind.test(f)) ?? []),
-  );
-  if (left !== undefined && more.length === 0 && missing.length === 1 && !proposal.isRenamed(left)) {
-    proposal.proposeWord(left, missing[0]);
-    if (operations.length > 1) proposal.conditions.push(`${String(left)} means ${missing[0]}`);
-  }
+  // In a file with our own names, any other word is more likely another operation.
+  if (name !== 'f') proposeOtherWords(proposal, name, operations);
   // The other records are messages, unless they complete a call of their client.
   const process = proposal.nameOf('process') ?? proposal.free.find((one) => usualField(one) === 'process');
   proposal.rows = proposal.rows.filter((row) => name in row || (process !== undefined && process in row));
+}
+
+/** Whether some cell is nearly always filled for one word of a column, and empty for another, as an argument is. */
+function decidesCells(proposal: Proposal, name: string): boolean {
+  const groups = [...Map.groupBy(proposal.rows, (row) => row[name]).values()].filter(({ length }) => length > 2);
+  return proposal.names.some((other) => {
+    const shares = groups.map((rows) => proposal.cells(other, rows).length / rows.length);
+    return Math.max(...shares) > 0.8 && Math.min(...shares) === 0;
+  });
+}
+
+/** If as many words are left as the check lacks operations, they most likely stand for those. */
+function proposeOtherWords(proposal: Proposal, name: string, operations: readonly string[]): void {
+  const words = proposal.distinct(name).map((word) => proposal.translate(word));
+  const missing = [UPDATES, READS, /^acquire$/, /^release$/].flatMap((kind) =>
+    words.some((word) => operations.includes(word) && kind.test(word))
+      ? []
+      : (operations.find((f) => kind.test(f)) ?? []),
+  );
+  // An update comes before any read that finds something, and so has as many cells.
+  const filledIn = (row: Fields): number => Object.values(row).filter((cell) => (cell ?? null) !== null).length;
+  const rows = soundRows(proposal);
+  const most = Math.max(...rows.map(filledIn));
+  const inOrder = proposal.distinct(name, [...rows.filter((row) => filledIn(row) === most), ...proposal.rows]);
+  const left = inOrder.map(String).filter((word) => !operations.includes(proposal.translate(word)));
+  if (left.length === 0 || left.length !== missing.length || left.some((word) => proposal.isRenamed(word))) return;
+  const conditionOf = (fs: readonly string[]): string => left.map((word, i) => `${word} means ${fs[i]}`).join(', ');
+  left.forEach((word, i) => proposal.proposeWord(word, missing[i]));
+  if (operations.length > 1) proposal.conditions.push(conditionOf(missing));
+  const swapped = missing.toReversed();
+  if (left.length > 1)
+    proposal.alternatives.push({
+      flags: { rename: left.map((word, i) => `${word}=${swapped[i]}`) },
+      condition: conditionOf(swapped),
+    });
 }
 
 /** Finds the column that tells invocations from completions. Returns whether there is one. */
@@ -163,176 +169,13 @@ function typeFor(word: string): string | undefined {
   return INVOCATION.test(word) ? 'invoke' : undefined;
 }
 
-function proposeOutcomes(proposal: Proposal): void {
-  const fOf = proposal.wordsOf('f');
-  const isStated = (cell: unknown): boolean => outcomeIn('success', cell) !== undefined;
-  const isLikeOutcome = (name: string): boolean => {
-    const cells = proposal.distinct(name);
-    const hasAll = proposal.cells(name).length > 0.8 * proposal.rows.length;
-    if (cells.length === 0 || cells.length > MAX_OUTCOMES || cells.some((cell) => typeof cell === 'object'))
-      return false;
-    if (name === 'result' && cells.every((cell) => typeof cell === 'boolean'))
-      return proposal.rows.every(
-        (row) => (row[name] ?? null) === null || !/^(?:read|get|contains)$/.test(fOf(row) ?? ''),
-      );
-    if (!hasAll || /level|severity/i.test(name)) return false;
-    if (cells.every((cell) => typeof cell === 'number'))
-      return (
-        cells.every(isStated) &&
-        (cells.length > 1 || cells[0]! >= 200) &&
-        (usualField(name) ?? 'type') === 'type' &&
-        !isCircumstance(name)
-      );
-    const proposed = [...likelyOutcomes(cells.map((cell) => [cell, cell])).values()];
-    return (
-      cells.every((cell) => typeof cell !== 'number') && (cells.some(isStated) || proposed.some((one) => one !== 'ok'))
-    );
-  };
-  // The reader finds these by their names, but may not know all their words.
-  const byName = proposal.names.filter((name) => proposal.isOpen(name) && outcomeFieldNamed(name) !== undefined);
-  const found =
-    byName.length > 0
-      ? undefined
-      : [...proposal.free, 'result'].find((name) => proposal.isOpen(name) && isLikeOutcome(name));
-  if (found !== undefined && proposal.nameOf('type') === undefined) proposal.map.set(found, 'type');
-
-  for (const name of [...byName, proposal.nameOf('type') ?? []].flat()) {
-    const kind = outcomeFieldNamed(name) ?? (name === 'result' ? 'success' : 'status');
-    const cells = proposal.distinct(name);
-    const unknown = cells.filter((cell) => outcomeIn(kind, cell) === undefined && !proposal.isRenamed(cell));
-    const isOfPayment =
-      name === 'status' && proposal.nameOf('amount') !== undefined && proposal.nameOf('f') === undefined;
-    if (cells.length > MAX_OUTCOMES || isOfPayment) continue;
-    const calls = proposal.rows
-      .filter((row) => (row[name] ?? null) !== null)
-      .map((row) => [fOf(row), row[name]] as const);
-    const likely = new Map(likelyOutcomes(calls));
-    if (unknown.length === 2 && cells.every((cell) => cell === 0 || cell === 1)) proposeBits(proposal, name);
-    else if (name === found && cells.every((cell) => typeof cell === 'boolean') && name !== 'result')
-      proposal.conditions.push(`${name} says whether a call succeeded`);
-    else if (unknown.length > 0) {
-      for (const word of unknown) proposal.proposeWord(word, likely.get(String(word)));
-      const sure = unknown.map(String).filter((word) => likely.get(word) !== 'info');
-      if (sure.length > 0) proposal.conditions.push(sure.map((word) => `${word} means ${likely.get(word)}`).join(', '));
-    }
-  }
-}
-
-/** Programs return 0 for success, and people write 1. Most calls succeed. */
-function proposeBits(proposal: Proposal, name: string): void {
-  const cells = proposal.cells(name);
-  const ok = Number(2 * cells.filter((cell) => cell === 1).length >= cells.length);
-  const conditionOf = (bit: number): string => `${name} is ${bit} for a success`;
-  proposal.proposeWord(ok, 'ok');
-  proposal.proposeWord(1 - ok, 'fail');
-  proposal.conditions.push(conditionOf(ok));
-  proposal.alternatives.push({ flags: { rename: [`${1 - ok}=ok`, `${ok}=fail`] }, condition: conditionOf(1 - ok) });
-}
-
-/** The rows of calls that are not known to have failed. */
-function soundRows(proposal: Proposal): readonly Fields[] {
-  const typeOf = proposal.wordsOf('type');
-  const error = proposal.nameOf('error');
-  const byName = proposal.names.filter((name) => outcomeFieldNamed(name) !== undefined);
-  return proposal.rows.filter((row) => {
-    const stated = byName.map((name) => (name in row ? outcomeIn(outcomeFieldNamed(name)!, row[name]) : undefined));
-    const outcomes = [outcomeOfWord(typeOf(row)), ...stated];
-    return outcomes.every((one) => (one ?? 'ok') === 'ok') && (error === undefined || isNoError(row[error]));
-  });
-}
-
-/** Finds the column with the arguments of each update, and that with the results of each read. */
-function proposeValues(proposal: Proposal, hasInvocations: boolean, onlyOperation: string | undefined): void {
-  const [fOf, typeOf] = [proposal.wordsOf('f'), proposal.wordsOf('type')];
-  const rows = soundRows(proposal).filter((row) => {
-    const isSent = UPDATES.test(fOf(row) ?? '');
-    return !hasInvocations || isSent === (typeOf(row) === 'invoke');
-  });
-  // A completion that names no operation counts as a read, since little else has a result.
-  const byOperation = Map.groupBy(rows, (row) => fOf(row) ?? onlyOperation ?? 'read');
-  const sideOf = (kind: RegExp): readonly Fields[] => [...byOperation].flatMap(([f, own]) => (kind.test(f) ? own : []));
-  const itemsIn = (name: string, own: readonly Fields[]) => new Set(proposal.cells(name, own).flatMap(itemsOf));
-  const taken = (): readonly string[] =>
-    proposal.names.filter((name) => /^(?:value|result)$/.test(proposal.fieldOf(name)));
-  const candidates = proposal.free.filter(
-    (name) =>
-      outcomeFieldNamed(name) === undefined && usualField(name) !== 'duration' && !proposal.cells(name).some(isDate),
-  );
-
-  const scoreOf = (name: string, f: string, own: readonly Fields[]): number => {
-    const items = itemsIn(name, own);
-    const others = sideOf(READS.test(f) ? UPDATES : READS);
-    const isOfSome = others.length > 0 && proposal.cells(name, others).length === 0;
-    const isNamed = /^(?:value|result|amount)$/.test(usualField(name) ?? '');
-    // Values are new for most calls, while the cells of a client or a key repeat.
-    const variety = Math.min(1, items.size / proposal.cells(name, own).length);
-    const shares = [...candidates, ...taken()].map((other) => {
-      const theirs = itemsIn(other, others);
-      return items.intersection(theirs).size / Math.max(1, Math.min(items.size, theirs.size));
-    });
-    const hasLists = READS.test(f) && proposal.cells(name, own).some(Array.isArray);
-    const isConstant = proposal.distinct(name).length === 1 && !isOfSome && !isNamed;
-    if (isConstant) return 0;
-    const evidence =
-      2 * Math.max(0, ...shares) * variety + 2 * Number(isOfSome) + 2 * Number(isNamed) + 3 * Number(hasLists);
-    return evidence + variety - Number(isCircumstance(name)) / 2 - 2 * Number(usualField(name) === EXPECTED);
-  };
-
-  // The columns of a write are known before those of a `cas`, which has one more.
-  for (const [f, own] of [...byOperation].sort(([a], [b]) => Number(a === 'cas') - Number(b === 'cas'))) {
-    if (!READS.test(f) && !UPDATES.test(f)) continue;
-    const isFilled = (name: string): boolean => proposal.cells(name, own).length > (READS.test(f) ? 0 : own.length / 2);
-    const ranked = (): readonly { name: string; score: number }[] =>
-      candidates
-        .filter((name) => proposal.isOpen(name) && isFilled(name))
-        .map((name) => ({ name, score: scoreOf(name, f, own) }))
-        .sort((a, b) => b.score - a.score);
-    const usable = (): readonly string[] =>
-      taken().filter((name) => isFilled(name) && (READS.test(f) || proposal.fieldOf(name) === 'value'));
-    const [best, second] = ranked();
-    // An increment may be by 1, so a column must show more than that it varies.
-    const least = /crement$/.test(f) ? 1 : 0;
-    if (usable().length === 0 && best !== undefined && best.score > least) {
-      const isShared =
-        sideOf(UPDATES).length > 0 &&
-        proposal.cells(best.name, sideOf(UPDATES)).length > 0 &&
-        usualField(best.name) !== 'result';
-      const field =
-        READS.test(f) && !hasInvocations && !(isShared && proposal.nameOf('value') === undefined) ? 'result' : 'value';
-      const conditionOf = (name: string): string => `${name} is what ${f} ${READS.test(f) ? 'returned' : 'was given'}`;
-      proposal.map.set(best.name, field);
-      const isClose = f !== 'cas' && second !== undefined && second.score > Math.max(least, best.score - 1);
-      if (isClose || best.score < 2) proposal.conditions.push(conditionOf(best.name));
-      if (isClose)
-        proposal.alternatives.push({
-          flags: { map: [`${second.name}=${field}`], ignoreField: [best.name] },
-          condition: conditionOf(second.name),
-        });
-    }
-    if (f === 'cas' && !usable().some((name) => proposal.cells(name, own).some(Array.isArray))) {
-      const isOfCas = (name: string): boolean => proposal.cells(name, rows).length === proposal.cells(name, own).length;
-      const left = candidates.filter(
-        (name) =>
-          proposal.isOpen(name) && isOfCas(name) && proposal.cells(name, own).some((cell) => typeof cell !== 'boolean'),
-      );
-      const expected = left.find((name) => usualField(name) === EXPECTED) ?? left[0];
-      if (expected !== undefined) proposal.map.set(expected, EXPECTED);
-      if (expected !== undefined && usualField(expected) !== EXPECTED)
-        proposal.conditions.push(`${expected} is what cas compared with`);
-    }
-  }
-  // With two rows for an operation, the completion's value is the result.
-  if (hasInvocations && proposal.names.includes('result') && proposal.isOpen('result'))
-    proposal.map.set('result', 'value');
-}
-
 /** Whether nearly all rows have a cell, and the cells repeat. */
 function isRepeated(proposal: Proposal, name: string, rows: readonly Fields[]): boolean {
   const { length } = proposal.distinct(name, rows);
   return (
     outcomeFieldNamed(name) === undefined &&
     proposal.cells(name, rows).length === rows.length &&
-    2 * length <= rows.length
+    length <= Math.max(2, rows.length / 2)
   );
 }
 

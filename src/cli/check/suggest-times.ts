@@ -37,7 +37,11 @@ export function proposeTimes(proposal: Proposal, hasInvocations: boolean): void 
   const open = proposal.names.filter(
     (name) => proposal.isOpen(name) && (proposal.free.includes(name) || TIMES.includes(name)),
   );
-  const times = open.filter(isTime);
+  const isAbsolute = (name: string): boolean =>
+    proposal.cells(name).some((cell) => isDate(cell) || Number(cell) > MIN_EPOCH);
+  // Beside a date, a small number is no time of day, even if it is called `time_ms`.
+  const hasAbsolute = proposal.names.some((name) => isTime(name) && isAbsolute(name));
+  const times = open.filter((name) => isTime(name) && (isAbsolute(name) || !hasAbsolute));
   if (hasInvocations)
     return proposal.choose('time', (name) => name === (times.find((one) => named(one) === 'time') ?? times[0]));
   if (proposal.nameOf('call') !== undefined && proposal.nameOf('return') !== undefined) return;

@@ -218,10 +218,27 @@ describe('an unread field is a guess', () => {
     const text = table('register', (c) => ({
       f: c.isRead ? 'read' : 'write',
       value: c.argument ?? c.result,
+      status: 'ok',
       rack: c.who,
     }));
     expect(await check(text, '-w register')).toMatchObject({ code: 0 });
   });
+});
+
+test.each([
+  [1, 0],
+  [2, 2],
+])('the sums of %i counters show whether a column is their key', async (keyCount, code) => {
+  const rows = calls('counter', false, keyCount).map((c, i) => ({
+    process: c.who,
+    f: c.isRead ? 'read' : 'add',
+    value: c.argument ?? c.result,
+    ok: !c.isRefused,
+    page: `k${Math.floor(i / 4) % 2}`,
+    call: c.began,
+    return: c.ended,
+  }));
+  expect(await check(asCsv(rows), '-w counter')).toMatchObject({ code });
 });
 
 test('words that an update returns are not all taken for successes', async () => {
