@@ -2,6 +2,7 @@
 import { isPlainObject } from './canonical.ts';
 import { parseDate, withYearFirst } from './dates.ts';
 import { errorName } from './error-names.ts';
+import { stringifyJson } from './json/exact-json.ts';
 import { outcomeIn } from './outcome-words.ts';
 import type { Fields } from './text/values.ts';
 
@@ -33,9 +34,9 @@ const MAX_STRAY_SHARE = 0.1;
 export function separatesValues(calls: readonly KeyedValue[]): boolean | undefined {
   const written = new Map<string, Set<unknown>>();
   for (const { isRead, value, cell } of calls)
-    for (const item of isRead ? [] : itemsOf(value)) written.set(item, (written.get(item) ?? new Set()).add(cell));
+    for (const item of isRead ? [] : itemTexts(value)) written.set(item, (written.get(item) ?? new Set()).add(cell));
   const matches = calls.flatMap(({ isRead, value, cell }) =>
-    isRead ? itemsOf(value).flatMap((item) => written.get(item)?.has(cell) ?? []) : [],
+    isRead ? itemTexts(value).flatMap((item) => written.get(item)?.has(cell) ?? []) : [],
   );
   return areMostlyTrue(matches);
 }
@@ -74,8 +75,9 @@ function areMostlyTrue(matches: readonly boolean[]): boolean | undefined {
 }
 
 /** A value, or the items of a list, as texts. A table may give two columns different types. */
-export function itemsOf(value: unknown): readonly string[] {
-  return [value].flat().flatMap((item) => (item === null || item === undefined ? [] : String(item)));
+export function itemTexts(value: unknown): readonly string[] {
+  const items = [value].flat().filter((item) => item !== null && item !== undefined);
+  return items.map((item) => (typeof item === 'string' ? item : stringifyJson(item)));
 }
 
 const NO_ANSWER = /time|deadline|unknown|err|no(?:reply|response|answer)|lost|reset|unavail|pending/;

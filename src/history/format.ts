@@ -73,7 +73,7 @@ const TABLE_HEAD_LENGTH = 4096;
 
 /** One of the first lines has three `key=value` pairs in a row. In a table, they would be in a cell. */
 const LOGFMT =
-  /^(?:[^\n,;\t|]*\n){0,5}(?:[^\n,;\t"{]|,\d{3}\b)*?(?:\b[a-z_][\w.]*=(?:"[^"\n]*"|[^\s"]*)(?: +|\r?\n)){3}/i;
+  /^(?:[^\n,;\t|]*\n){0,5}(?:[^\n,;\t"{]|,\d{3}\b)*?(?:\b[a-z_][\w.]*=(?!=)(?:"[^"\n]*"|[^\s"]*)(?: +|\r?\n)){3}/i;
 
 /** Exports that hold a history, but have no reader, and how to get one that has. */
 const OTHER_EXPORTS: readonly (readonly [start: RegExp, problem: string])[] = [

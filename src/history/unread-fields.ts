@@ -3,7 +3,7 @@ import { quoted } from '../support/shell-words.ts';
 import { assume, type ReaderAssumption } from './assumption.ts';
 import {
   isDate,
-  itemsOf,
+  itemTexts,
   MAX_OUTCOMES,
   READS,
   separatesLocks,
@@ -39,10 +39,24 @@ const MIN_CALLS_FOR_CONSTANT = 4;
 
 /** The arguments of an update, or the results of any other operation, in calls that did not fail. */
 interface Data {
+  readonly isUpdate: boolean;
+  readonly isRead: boolean;
   first: unknown;
   count: number;
   varies: boolean;
   hasNulls: boolean;
+}
+
+function noData(f: unknown): Data {
+  const name = typeof f === 'string' ? f : '';
+  return {
+    isUpdate: UPDATES.test(name),
+    isRead: READS.test(name),
+    first: null,
+    count: 0,
+    varies: false,
+    hasNulls: false,
+  };
 }
 
 interface Unread {
@@ -56,8 +70,8 @@ interface Unread {
   count: number;
   last: unknown;
   isAscending: boolean;
-  /** Whether it says no, or names a failure, in a call that counts as a success. */
-  denies: boolean;
+  /** The first few different contents in calls that count as successes. */
+  readonly ofSuccesses: Set<unknown>;
 }
 
 /** A guess of a reader, with the flags that most likely decide it. */
@@ -102,27 +116,26 @@ export class UnreadFields {
         count: 0,
         last: content,
         isAscending: true,
-        denies: false,
+        ofSuccesses: new Set(),
       };
       if (field.count++ === 0) this.#fields.set(name, field);
       if (field.contents.has(content)) field.isShared ||= field.contents.get(content) !== f;
       else if (field.contents.size <= MAX_OUTCOMES) field.contents.set(content, f);
       if (!isFailed) field.fs.add(f);
-      if (!isFailed && type !== 'invoke' && field.contents.size <= MAX_OUTCOMES)
-        field.denies ||= (outcomeIn('success', content) ?? 'ok') !== 'ok';
+      if (!isFailed && type !== 'invoke' && field.contents.size <= MAX_OUTCOMES) field.ofSuccesses.add(content);
       field.isAscending &&= typeof content === 'object' || !(content < (field.last as string));
       field.last = content;
     }
   }
 
   #addData({ f, type, value, result }: Fields): void {
-    const isUpdate = UPDATES.test(f as string);
-    if (type === 'invoke' ? READS.test(f as string) : isUpdate && this.#has.invocation) return;
+    const data = this.#data.getOrInsertComputed(f, noData);
+    const { isUpdate, isRead } = data;
+    if (type === 'invoke' ? isRead : isUpdate && this.#has.invocation) return;
     if (typeof result === 'string' && result !== value) {
       const words = this.#replies.getOrInsertComputed(f, () => new Set());
       if (words.size <= MAX_OUTCOMES) words.add(result);
     }
-    const data = this.#data.getOrInsertComputed(f, () => ({ first: null, count: 0, varies: false, hasNulls: false }));
     const content = isUpdate ? value : (result ?? value);
     // A write of null is stated, but a missing result is read as null too.
     if (content === undefined || (content === null && f !== 'write' && f !== 'put')) data.hasNulls = true;
@@ -157,7 +170,7 @@ export class UnreadFields {
       : (named('key').find(({ contents }) => contents.size > 1) ?? likeKeys.find((field) => this.#mayBeKey(field)));
     const time = this.#has.time || isOrderDeclared ? undefined : named('time').find((field) => !field.isAscending);
     const [duration] = this.#has.invocation || this.#sample.some(hasReturn) ? [] : named('duration');
-    const written = new Set(this.#sample.flatMap(({ f, value }) => (UPDATES.test(String(f)) ? itemsOf(value) : [])));
+    const written = new Set(this.#sample.flatMap(({ f, value }) => (UPDATES.test(String(f)) ? itemTexts(value) : [])));
     return [
       ...[...this.#outcomes].map((name) => assume.declared(`the field ${show(name)} gives the outcomes`)),
       ...(values ? [guessAbout(values, 'values', isResult ? 'result' : 'value')] : []),
@@ -182,7 +195,7 @@ export class UnreadFields {
     const data = this.#data.get(f);
     const role = usualField(name);
     if (data === undefined || data.varies || isDate(last) || role === 'duration') return false;
-    if (!READS.test(f) && !UPDATES.test(f)) return false;
+    if (!data.isRead && !data.isUpdate) return false;
     const isLikeData = role === 'value' || role === 'result' || this.#isOfSome(field);
     if (data.count > 0)
       return data.count >= MIN_CALLS_FOR_CONSTANT && contents.size > 1 && (isLikeData || this.#recurs(field));
@@ -198,8 +211,8 @@ export class UnreadFields {
   #recurs({ name }: Unread): boolean {
     const reads = this.#sample.filter(({ f }) => READS.test(String(f)));
     const updates = this.#sample.filter(({ f }) => UPDATES.test(String(f)));
-    const inField = (records: readonly Fields[]) => records.flatMap((record) => itemsOf(record[name]));
-    const inValues = (records: readonly Fields[]) => records.flatMap(({ result, value }) => itemsOf(value ?? result));
+    const inField = (records: readonly Fields[]) => records.flatMap((record) => itemTexts(record[name]));
+    const inValues = (records: readonly Fields[]) => records.flatMap(({ result, value }) => itemTexts(value ?? result));
     const isMostlyIn = (read: readonly string[], written: readonly string[]): boolean =>
       new Set(read).intersection(new Set(written)).size > Math.max(1, new Set(read).size / 2);
     return isMostlyIn(inValues(reads), inField(updates)) || isMostlyIn(inField(reads), inValues(updates));
@@ -234,7 +247,8 @@ export class UnreadFields {
   }
 
   #mayBeOutcome(field: Unread): boolean {
-    const { name, contents, count, denies } = field;
+    const { name, contents, count, ofSuccesses } = field;
+    const denies = [...ofSuccesses].some((content) => (outcomeIn('success', content) ?? 'ok') !== 'ok');
     // A reply may have come, and yet say that a `cas` or an `acquire` was refused.
     const isDenial = denies && (typeof field.last === 'string' || (this.#isOfSome(field) && contents.size <= 2));
     if (isDenial && !this.#outcomes.has(name)) return true;

@@ -7,7 +7,7 @@ import { FIELDS } from '../../history/rename-fields.ts';
 import type { Fields } from '../../history/text/values.ts';
 import { usualField } from '../../history/usual-names.ts';
 
-export class Proposal {
+export class RoleProposal {
   /** The records of operations, without the messages between them once `f` is known. */
   rows: readonly Fields[];
   readonly names: readonly string[];

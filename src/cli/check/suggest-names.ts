@@ -8,7 +8,7 @@ import { PAYMENT_FIELDS } from '../../history/payment-names.ts';
 import { EXPECTED } from '../../history/rename-fields.ts';
 import type { Fields } from '../../history/text/values.ts';
 import { isCircumstance, usualField } from '../../history/usual-names.ts';
-import { flattened, Proposal } from './proposal.ts';
+import { flattened, RoleProposal } from './proposal.ts';
 import { operationFor } from './suggest-operations.ts';
 import { proposeOutcomes, soundRows } from './suggest-outcomes.ts';
 import { proposeDurationUnit, proposeTimes, takesTurns } from './suggest-times.ts';
@@ -38,7 +38,7 @@ export function suggestNames(
     given.names?.fields?.has(name) === true ||
     /^(?:value|result|error)$/.test(name) ||
     usualField(name) === 'error';
-  const proposal = new Proposal(
+  const proposal = new RoleProposal(
     records.map((record) => flattened(record, isWhole)),
     given,
   );
@@ -52,7 +52,7 @@ export function suggestNames(
   else if (isBank) proposeTransfers(proposal, hasInvocations);
   else {
     proposal.choose('key');
-    proposeValues(proposal, hasInvocations, given.onlyOperation);
+    proposeValues(proposal, hasInvocations, operations);
     if (given.onlyOperation === undefined) proposeKey(proposal, operations.includes('increment'));
   }
   proposeProcess(proposal);
@@ -77,12 +77,12 @@ export function suggestNames(
   };
 }
 
-function hasFewWords(proposal: Proposal, name: string, most = MAX_OUTCOMES): boolean {
+function hasFewWords(proposal: RoleProposal, name: string, most = MAX_OUTCOMES): boolean {
   const cells = proposal.distinct(name);
   return cells.length > 0 && cells.length <= most && cells.every((cell) => typeof cell === 'string' && !isDate(cell));
 }
 
-function proposeOperations(proposal: Proposal, operations: readonly string[]): void {
+function proposeOperations(proposal: RoleProposal, operations: readonly string[]): void {
   const known = (name: string): number =>
     new Set(proposal.distinct(name).flatMap((word) => operationFor(proposal.translate(word), operations) ?? [])).size;
   const scoreOf = (name: string): number => {
@@ -111,7 +111,7 @@ function proposeOperations(proposal: Proposal, operations: readonly string[]): v
 }
 
 /** Whether some cell is nearly always filled for one word of a column, and empty for another, as an argument is. */
-function decidesCells(proposal: Proposal, name: string): boolean {
+function decidesCells(proposal: RoleProposal, name: string): boolean {
   const groups = [...Map.groupBy(proposal.rows, (row) => row[name]).values()].filter(({ length }) => length > 2);
   return proposal.names.some((other) => {
     const shares = groups.map((rows) => proposal.cells(other, rows).length / rows.length);
@@ -120,7 +120,7 @@ function decidesCells(proposal: Proposal, name: string): boolean {
 }
 
 /** If as many words are left as the check lacks operations, they most likely stand for those. */
-function proposeOtherWords(proposal: Proposal, name: string, operations: readonly string[]): void {
+function proposeOtherWords(proposal: RoleProposal, name: string, operations: readonly string[]): void {
   const words = proposal.distinct(name).map((word) => proposal.translate(word));
   const missing = [UPDATES, READS, /^acquire$/, /^release$/].flatMap((kind) =>
     words.some((word) => operations.includes(word) && kind.test(word))
@@ -146,7 +146,7 @@ function proposeOtherWords(proposal: Proposal, name: string, operations: readonl
 }
 
 /** Finds the column that tells invocations from completions. Returns whether there is one. */
-function proposeEvents(proposal: Proposal): boolean {
+function proposeEvents(proposal: RoleProposal): boolean {
   const typeOf = (word: unknown): string | undefined =>
     proposal.isRenamed(word) ? proposal.translate(word) : typeFor(String(word));
   const hasEvents = (name: string): boolean => {
@@ -170,7 +170,7 @@ function typeFor(word: string): string | undefined {
 }
 
 /** Whether nearly all rows have a cell, and the cells repeat. */
-function isRepeated(proposal: Proposal, name: string, rows: readonly Fields[]): boolean {
+function isRepeated(proposal: RoleProposal, name: string, rows: readonly Fields[]): boolean {
   const { length } = proposal.distinct(name, rows);
   return (
     outcomeFieldNamed(name) === undefined &&
@@ -180,7 +180,7 @@ function isRepeated(proposal: Proposal, name: string, rows: readonly Fields[]): 
 }
 
 /** The key is the column within whose cells the values stay. */
-function proposeKey(proposal: Proposal, isCounter: boolean): void {
+function proposeKey(proposal: RoleProposal, isCounter: boolean): void {
   if (isCounter) return;
   const fOf = proposal.wordsOf('f');
   const rows = soundRows(proposal).filter((row) => fOf(row) !== undefined);
@@ -197,7 +197,7 @@ function proposeKey(proposal: Proposal, isCounter: boolean): void {
 }
 
 /** The process is the column that takes turns. */
-function proposeProcess(proposal: Proposal): void {
+function proposeProcess(proposal: RoleProposal): void {
   if (proposal.nameOf('process') !== undefined) return;
   const hasInvocations = proposal.rows.some((row) => proposal.wordsOf('type')(row) === 'invoke');
   const [best] = [...proposal.free, ...proposal.names.filter((name) => name === 'node' && proposal.isOpen(name))]
@@ -209,7 +209,7 @@ function proposeProcess(proposal: Proposal): void {
   proposal.conditions.push(`${best} names the client`);
 }
 
-function proposePayments(proposal: Proposal, hasInvocations: boolean): void {
+function proposePayments(proposal: RoleProposal, hasInvocations: boolean): void {
   for (const field of PAYMENT_FIELDS) proposal.choose(field);
   proposal.choose('idempotencyKey', (name) => usualField(name) === 'key');
   if (proposal.nameOf('f') !== undefined) proposal.choose('id', (name) => /^(?:charge|payment)[ _-]?id$/i.test(name));
@@ -223,13 +223,13 @@ function proposePayments(proposal: Proposal, hasInvocations: boolean): void {
   }
 }
 
-function proposeTransfers(proposal: Proposal, hasInvocations: boolean): void {
+function proposeTransfers(proposal: RoleProposal, hasInvocations: boolean): void {
   proposal.choose('value.amount', (name) => usualField(name) === 'amount');
   for (const field of ['value.from', 'value.to']) proposal.choose(field);
   proposeReplies(proposal, hasInvocations);
 }
 
-function proposeReplies(proposal: Proposal, hasInvocations: boolean): void {
+function proposeReplies(proposal: RoleProposal, hasInvocations: boolean): void {
   const isReply = (name: string): boolean => usualField(name) === 'result';
   const name =
     proposal.free.find(isReply) ??

@@ -1,12 +1,12 @@
 // Finds the column that says how each call ended, and what its words mean.
 import { likelyOutcomes, MAX_OUTCOMES } from '../../history/cell-roles.ts';
-import { outcomeFieldNamed, outcomeIn, outcomeOfWord } from '../../history/outcome-words.ts';
+import { outcomeFieldNamed, outcomeIn } from '../../history/outcome-words.ts';
 import { isNoError } from '../../history/record-outcomes.ts';
 import type { Fields } from '../../history/text/values.ts';
 import { isCircumstance, usualField } from '../../history/usual-names.ts';
-import type { Proposal } from './proposal.ts';
+import type { RoleProposal } from './proposal.ts';
 
-export function proposeOutcomes(proposal: Proposal): void {
+export function proposeOutcomes(proposal: RoleProposal): void {
   const fOf = proposal.wordsOf('f');
   const isStated = (cell: unknown): boolean => outcomeIn('success', cell) !== undefined;
   const isLikeOutcome = (name: string): boolean => {
@@ -70,7 +70,7 @@ function isLikeExitCode(cells: readonly unknown[], rows: number): boolean {
 }
 
 /** Programs return 0 for success, and people write 1. Most calls succeed. */
-function proposeBits(proposal: Proposal, name: string): void {
+function proposeBits(proposal: RoleProposal, name: string): void {
   const cells = proposal.cells(name);
   const ok = Number(2 * cells.filter((cell) => cell === 1).length >= cells.length);
   const conditionOf = (bit: number): string => `${name} is ${bit} for a success`;
@@ -81,13 +81,13 @@ function proposeBits(proposal: Proposal, name: string): void {
 }
 
 /** The rows of calls that are not known to have failed. */
-export function soundRows(proposal: Proposal): readonly Fields[] {
+export function soundRows(proposal: RoleProposal): readonly Fields[] {
   const typeOf = proposal.wordsOf('type');
   const error = proposal.nameOf('error');
   const byName = proposal.names.filter((name) => outcomeFieldNamed(name) !== undefined);
   return proposal.rows.filter((row) => {
     const stated = byName.map((name) => (name in row ? outcomeIn(outcomeFieldNamed(name)!, row[name]) : undefined));
-    const outcomes = [outcomeOfWord(typeOf(row)), ...stated];
+    const outcomes = [outcomeIn('status', typeOf(row) ?? 'ok'), ...stated];
     return outcomes.every((one) => (one ?? 'ok') === 'ok') && (error === undefined || isNoError(row[error]));
   });
 }

@@ -13,7 +13,7 @@ import {
 import { HistoryError } from '../../history/history-error.ts';
 import type { Fields } from '../../history/text/values.ts';
 import { isCircumstance, usualField } from '../../history/usual-names.ts';
-import type { Proposal } from './proposal.ts';
+import type { RoleProposal } from './proposal.ts';
 
 const TIMES = ['call', 'return', 'time'];
 
@@ -23,7 +23,7 @@ const MIN_EPOCH = 1e9;
 /** Fewer rows may be in order by chance. */
 const MIN_ROWS_FOR_ORDER = 8;
 
-export function proposeTimes(proposal: Proposal, hasInvocations: boolean): void {
+export function proposeTimes(proposal: RoleProposal, hasInvocations: boolean): void {
   const named = (name: string): string | undefined => TIMES.find((field) => field === usualField(name));
   const isTime = (name: string): boolean => {
     const cells = proposal.cells(name);
@@ -80,13 +80,14 @@ export function proposeTimes(proposal: Proposal, hasInvocations: boolean): void 
 }
 
 /** Numbers that mostly differ, and mostly rise. */
-function isRising(cells: readonly unknown[]): boolean {
+export function isRising(cells: readonly unknown[]): boolean {
   if (cells.length < MIN_ROWS_FOR_ORDER || !cells.every((cell) => typeof cell === 'number')) return false;
-  return cells.filter((cell, i) => i > 0 && cell > cells[i - 1]!).length > 0.7 * cells.length;
+  const differ = 2 * new Set(cells).size > cells.length;
+  return differ && cells.filter((cell, i) => i > 0 && cell >= cells[i - 1]!).length > 0.7 * cells.length;
 }
 
 /** The nanoseconds in each row's cell; undefined if it has no time. */
-function instantsIn(proposal: Proposal, name: string, unitFrom = name): readonly (bigint | undefined)[] {
+function instantsIn(proposal: RoleProposal, name: string, unitFrom = name): readonly (bigint | undefined)[] {
   const parser = new TimeParser(inferTimeUnit(proposal.cells(unitFrom))?.unit ?? 'ns', 'dmy');
   return proposal.rows.map((row) =>
     orNothing(() => (row[name] === -1 ? undefined : BigInt(parser.parse(row[name], name)))),
@@ -102,7 +103,7 @@ function orNothing(parse: () => bigint | undefined): bigint | undefined {
   }
 }
 
-function precedes(proposal: Proposal, start: string, end: string): boolean {
+function precedes(proposal: RoleProposal, start: string, end: string): boolean {
   if (isDate(proposal.cells(start)[0]) !== isDate(proposal.cells(end)[0])) return false;
   if (usualField(start) === 'call' && usualField(end) === 'return') return true;
   const ends = instantsIn(proposal, end, start);
@@ -113,7 +114,7 @@ function precedes(proposal: Proposal, start: string, end: string): boolean {
 }
 
 /** Whether the calls with the same cell in a column follow each other, as those of a client do. */
-export function takesTurns(proposal: Proposal, name: string): boolean {
+export function takesTurns(proposal: RoleProposal, name: string): boolean {
   const typeOf = proposal.wordsOf('type');
   if (proposal.rows.some((row) => typeOf(row) === 'invoke')) {
     const isPending = new Map<unknown, boolean>();
@@ -141,7 +142,7 @@ export function takesTurns(proposal: Proposal, name: string): boolean {
 }
 
 /** Proposes the largest unit in which the clients take turns. With longer calls, a check can only find less. */
-export function proposeDurationUnit(proposal: Proposal): void {
+export function proposeDurationUnit(proposal: RoleProposal): void {
   const name = proposal.nameOf('duration');
   if (name === undefined || proposal.map.get(name) !== 'duration' || unitInName(name) !== undefined) return;
   if (proposal.cells(name).some((cell) => statedDuration(cell) !== undefined)) return;

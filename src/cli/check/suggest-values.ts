@@ -1,14 +1,20 @@
 // Finds the columns that hold what the calls sent and returned.
-import { isDate, itemsOf, READS, UPDATES } from '../../history/cell-roles.ts';
+import { isDate, itemTexts, READS, UPDATES } from '../../history/cell-roles.ts';
 import { outcomeFieldNamed } from '../../history/outcome-words.ts';
 import { EXPECTED } from '../../history/rename-fields.ts';
 import type { Fields } from '../../history/text/values.ts';
-import { isCircumstance, usualField } from '../../history/usual-names.ts';
-import type { Proposal } from './proposal.ts';
+import { usualField } from '../../history/usual-names.ts';
+import type { RoleProposal } from './proposal.ts';
 import { soundRows } from './suggest-outcomes.ts';
+import { isRising } from './suggest-times.ts';
+
+/** These differ for each call, as values do. */
+const TRACES = /trace|span|req(?:uest)?.?id|correlation|^(?:id|seq|row|n?o)$/i;
 
 /** Finds the column with the arguments of each update, and that with the results of each read. */
-export function proposeValues(proposal: Proposal, hasInvocations: boolean, onlyOperation: string | undefined): void {
+export function proposeValues(proposal: RoleProposal, hasInvocations: boolean, operations: readonly string[]): void {
+  const onlyOperation = operations.length === 1 ? operations[0] : undefined;
+  const isCounter = operations.includes('increment');
   const [fOf, typeOf] = [proposal.wordsOf('f'), proposal.wordsOf('type')];
   const sound = new Set(soundRows(proposal));
   const failed = proposal.rows.filter((row) => !sound.has(row));
@@ -19,7 +25,7 @@ export function proposeValues(proposal: Proposal, hasInvocations: boolean, onlyO
   // A completion that names no operation counts as a read, since little else has a result.
   const byOperation = Map.groupBy(rows, (row) => fOf(row) ?? onlyOperation ?? (hasInvocations ? 'read' : ''));
   const sideOf = (kind: RegExp): readonly Fields[] => [...byOperation].flatMap(([f, own]) => (kind.test(f) ? own : []));
-  const itemsIn = (name: string, own: readonly Fields[]) => new Set(proposal.cells(name, own).flatMap(itemsOf));
+  const itemsIn = (name: string, own: readonly Fields[]) => new Set(proposal.cells(name, own).flatMap(itemTexts));
   const taken = (): readonly string[] =>
     proposal.names.filter((name) => /^(?:value|result)$/.test(proposal.fieldOf(name)));
   const candidates = proposal.free.filter(
@@ -42,13 +48,14 @@ export function proposeValues(proposal: Proposal, hasInvocations: boolean, onlyO
     // A call that failed has no result, but it has its circumstances.
     const isAnswer = READS.test(f) && failed.length > 0 && proposal.cells(name, failed).length === 0;
     const isConstant = proposal.distinct(name).length === 1 && !isOfSome && !isNamed;
-    if (isConstant) return 0;
+    if (isConstant || (isCounter && !proposal.cells(name, own).every((cell) => typeof cell === 'number'))) return 0;
+    const hasSums = isCounter && isRising(proposal.cells(name, sideOf(READS)));
     const evidence =
       2 * Math.max(0, ...shares) * variety +
       2 * Number(isOfSome || isAnswer) +
       2 * Number(isNamed) +
-      3 * Number(hasLists);
-    return evidence + variety - Number(isCircumstance(name)) / 2 - 2 * Number(usualField(name) === EXPECTED);
+      3 * Number(hasLists || hasSums);
+    return evidence + variety - Number(TRACES.test(name)) - 2 * Number(usualField(name) === EXPECTED);
   };
 
   // The columns of a write are known before those of a `cas`, which has one more.
@@ -64,7 +71,7 @@ export function proposeValues(proposal: Proposal, hasInvocations: boolean, onlyO
       taken().filter((name) => isFilled(name) && (READS.test(f) || proposal.fieldOf(name) === 'value'));
     const [best, second] = ranked();
     // An increment may be by 1, so a column must show more than that it varies.
-    const least = /crement$/.test(f) ? 1 : 0;
+    const least = f === 'increment' || f === 'decrement' ? 1 : 0;
     if (usable().length === 0 && best !== undefined && best.score > least) {
       const isShared =
         sideOf(UPDATES).length > 0 &&
