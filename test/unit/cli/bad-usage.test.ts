@@ -167,7 +167,7 @@ describe('an invalid command line exits with 254 and one sentence', () => {
     ],
     [
       ['check', 'h.jsonl', '--claim', 'dynamo', '--format', 'ednn'],
-      'unknown format "ednn". Did you mean "edn"? Available: jsonl, json, csv, edn, jepsen-text, jepsen-log, jepsen-store, plume, awdit, dbcop, dbcop-text, dbcop-binary.',
+      'unknown format "ednn". Did you mean "edn"? Available: jsonl, json, csv, logfmt, edn, jepsen-text, jepsen-log, jepsen-store, plume, awdit, dbcop, dbcop-text, dbcop-binary.',
     ],
   ])('%j', async (argv, message) => {
     const { code, out, err } = await runCliHere(...argv);
