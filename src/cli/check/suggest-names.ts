@@ -10,7 +10,7 @@ import type { Fields } from '../../history/text/values.ts';
 import { isCircumstance, usualField } from '../../history/usual-names.ts';
 import { flattened, RoleProposal } from './proposal.ts';
 import { operationFor } from './suggest-operations.ts';
-import { proposeOutcomes, soundRows } from './suggest-outcomes.ts';
+import { proposeErrors, proposeOutcomes, soundRows } from './suggest-outcomes.ts';
 import { proposeDurationUnit, proposeTimes, takesTurns } from './suggest-times.ts';
 import { proposeValues } from './suggest-values.ts';
 
@@ -47,7 +47,8 @@ export function suggestNames(
   const hasInvocations = proposeEvents(proposal);
   proposeTimes(proposal, hasInvocations);
   for (const field of ['process', 'error']) proposal.choose(field);
-  if (!hasInvocations) proposeOutcomes(proposal);
+  if (hasInvocations) proposeErrors(proposal);
+  else proposeOutcomes(proposal);
   if (isPayments) proposePayments(proposal, hasInvocations);
   else if (isBank) proposeTransfers(proposal, hasInvocations);
   else {

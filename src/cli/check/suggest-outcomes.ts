@@ -1,6 +1,6 @@
 // Finds the column that says how each call ended, and what its words mean.
 import { likelyOutcomes, MAX_OUTCOMES } from '../../history/cell-roles.ts';
-import { outcomeFieldNamed, outcomeIn } from '../../history/outcome-words.ts';
+import { outcomeFieldNamed, outcomeIn, outcomeOfWord } from '../../history/outcome-words.ts';
 import { isNoError } from '../../history/record-outcomes.ts';
 import type { Fields } from '../../history/text/values.ts';
 import { isCircumstance, usualField } from '../../history/usual-names.ts';
@@ -61,6 +61,17 @@ export function proposeOutcomes(proposal: RoleProposal): void {
       if (sure.length > 0) proposal.conditions.push(sure.map((word) => `${word} means ${likely.get(word)}`).join(', '));
     }
   }
+}
+
+/** With two rows for a call, one column says that it ended, and another may say how. Any word but a success is an error. */
+export function proposeErrors(proposal: RoleProposal): void {
+  const saysHow = (name: string): boolean => {
+    const outcomes = proposal.distinct(name).map(outcomeOfWord);
+    const hasBoth = proposal.cells(name).some(isNoError) && outcomes.some((one) => (one ?? 'ok') !== 'ok');
+    return hasBoth && outcomes.length <= MAX_OUTCOMES && outcomeFieldNamed(name) === undefined;
+  };
+  const name = [...proposal.free, 'result'].find((one) => proposal.isOpen(one) && saysHow(one));
+  if (name !== undefined && proposal.nameOf('error') === undefined) proposal.map.set(name, 'error');
 }
 
 /** Every call has one of a few numbers, and most have 0. */

@@ -285,3 +285,20 @@ test('a charge without an account is told so', async () => {
   const { text } = await check('process,f,idempotencyKey,amount,call,return\n0,charge,a,5,1,2', '-w payments');
   expect(text).toContain('it has no "account"');
 });
+
+test.each([
+  ['busy', 0],
+  ['ok', 1],
+])('the result %s of a second row is an outcome, not a value', async (result, code) => {
+  const steps = [
+    ['a', 'acquire', 'ok'],
+    ['b', 'acquire', result],
+    ['c', 'acquire', 'timeout'],
+    ['a', 'release', 'ok'],
+  ];
+  const rows = steps.flatMap(([client, op, ended]) => [
+    { client, op, phase: 'begin' },
+    { client, op, phase: 'end', result: ended },
+  ]);
+  expect(await follow((await check(asJson(rows), '-w lock')).text)).toBe(code);
+});
