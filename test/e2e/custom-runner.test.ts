@@ -43,7 +43,7 @@ test('a system for which --max-time leaves no run makes the result unknown', asy
 test('a runner that drops or changes planned operations does not pass', async () => {
   const run = project(`export const systems = Object.entries({
     'no-final': (all) => all.filter(({ phase }) => phase !== 'final'),
-    sorted: (all) => all.toSorted((a, b) => a.f.localeCompare(b.f)),
+    sorted: (all) => all.toSorted((a, b) => b.f.localeCompare(a.f)),
     'one-value': (all) => all.map(({ f }) => ({ f, value: 1 })),
   }).map(([name, edit]) => define(name, (plan) => ({ history: historyFrom(perform(edit(plan.operations))) })));`);
   const { code, out } = await run('--seed 1');

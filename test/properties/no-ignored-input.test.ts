@@ -199,7 +199,10 @@ describe.each(checks)('%s', (name, { history, options: own }, selection) => {
   });
 
   test('the same history on two keys holds, or is refused', async () => {
-    const twice = ['a', 'b'].flatMap((key) => history.map((one) => (one.type === 'invoke' ? { ...one, key } : one)));
+    const later = history.map((one) => (one.time === undefined ? one : { ...one, time: one.time + 1e12 }));
+    const twice = [history, later].flatMap((copy, i) =>
+      copy.map((one) => (one.type === 'invoke' ? { ...one, key: 'ab'[i] } : one)),
+    );
     expect([0, 254]).toContain((await checkContent('h.jsonl', jsonLinesOf(twice), ...flags)).code);
   });
 

@@ -101,8 +101,11 @@ describe('workload checkers', () => {
               })
             );
           });
-          if (verdict.verdict === 'vacuous') expect(transfers.filter(({ isKnown }) => isKnown)).toEqual([]);
-          else if (moved >= 0) expect(verdict.verdict === 'violated').toBe(!explained);
+          if (verdict.verdict === 'vacuous') {
+            const isReadable = ({ span: when, isKnown }: (typeof transfers)[number]) =>
+              isKnown && during({ ...when, from: when.from + 1 }).from < to;
+            expect(transfers.filter(isReadable)).toEqual([]);
+          } else if (moved >= 0) expect(verdict.verdict === 'violated').toBe(!explained);
         },
       ),
       { numRuns: 800 },

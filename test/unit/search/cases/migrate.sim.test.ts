@@ -216,8 +216,9 @@ describe.each(RELEASES)('the report of release %s', (release) => {
 test('a search that misses a failure of release 1.2 tries its case', async () => {
   const folder = copyOf('1.2.0/report');
   const flags = ['--seed', '1', '--faults', 'none', '--workers', '1', '--out', folder];
-  const { err } = await runCliHere('run', ...REGISTER, ...flags);
-  expect(err).toContain(`${SHRUNK['1.2.0']}.json: still failing`);
+  const { code, out } = await runCliHere('run', ...REGISTER, ...flags);
+  expect(out).toContain(`${SHRUNK['1.2.0']}.json: still failing`);
+  expect(code).toBe(1);
 });
 
 test('results that cannot be read are kept before they are replaced', async () => {
