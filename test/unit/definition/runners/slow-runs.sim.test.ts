@@ -8,6 +8,8 @@ import { simulate } from '../../../../src/search/plans/run-plan.ts';
 
 const plan = drawPlan(SYNOD, { seed: 1 });
 const expected = simulate(SYNOD, plan);
+// During a run, the guards would refuse it.
+const { wait } = Atomics;
 
 /** Runs the plan, and blocks the thread before each event. Returns the digest and the number of attempts. */
 function runBlocking(millisIn: (attempt: number) => number): { digest: string; attempts: number } {
@@ -16,7 +18,7 @@ function runBlocking(millisIn: (attempt: number) => number): { digest: string; a
   const build: System['build'] = (simulation) => {
     attempts++;
     SYNOD.build(simulation, plan);
-    simulation.kernel.watch(() => void Atomics.wait(neverNotified, 0, 0, millisIn(attempts)));
+    simulation.kernel.watch(() => void wait(neverNotified, 0, 0, millisIn(attempts)));
   };
   return { digest: simulate({ ...SYNOD, build }, plan).digest, attempts };
 }
