@@ -26,7 +26,8 @@ const PROJECT = {
   'remove.cjs': REMOVE,
   'server.cjs': `require('./remove.cjs')(process.argv[2]);
     require('http').createServer((_, response) => response.end('removed')).listen(3000);`,
-  'program.cjs': `require('./remove.cjs')('program');
+  // On a simulated host, the project is read-only.
+  'program.cjs': `try { require('./remove.cjs')('program'); } catch {}
     require('readline').createInterface({ input: process.stdin }).on('line', (line) => {
       const { src, dest, body } = JSON.parse(line);
       console.log(JSON.stringify({ src: dest, dest: src, body: { ...body, type: body.type + '_ok', in_reply_to: body.msg_id } }));

@@ -1,7 +1,7 @@
 import { promisify } from 'node:util';
 import ReconnectingWebSocket from 'reconnecting-websocket';
 import client from 'sharedb/lib/client/index.js';
-import WebSocket from 'ws';
+import { WebSocket } from 'ws';
 
 /** Without a heartbeat, an idle editor never learns that the server has lost power. */
 class PingingSocket extends WebSocket {

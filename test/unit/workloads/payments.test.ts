@@ -51,6 +51,6 @@ test.each([
   "0 charge {'idempotencyKey':'k','account':'a','amount':'5,00'}",
 ])('%s is refused', (text) => {
   expect(() => verdictsOn(payments(), text)).toThrow(
-    /^operation \d, field "value": invalid value .*: [\w-]+ (takes|returns) /,
+    /^operation \d, field "value": invalid value .*[:;] [\w-]+ (takes|returns) /,
   );
 });

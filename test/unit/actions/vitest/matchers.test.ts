@@ -34,8 +34,10 @@ describe('matchers', () => {
       { f: 'write', value: ['x', 1] },
       { f: 'read', value: ['y', null] },
     ];
-    const operations = calls.flatMap((call) => ['invoke', 'ok'].map((type) => ({ process: 'ann', type, ...call })));
-    expect(operations).toBeLinearizable('register', { independent: true });
+    const operationsOf = (...list) =>
+      list.flatMap((call) => ['invoke', 'ok'].map((type) => ({ process: 'ann', type, ...call })));
+    const operations = operationsOf(...calls);
+    expect(operationsOf(...calls, { f: 'read', value: ['x', 1] })).toBeLinearizable('register', { independent: true });
     expect(() => expect(operations).toBeLinearizable('register')).toThrow('(operation 2)');
   });
 

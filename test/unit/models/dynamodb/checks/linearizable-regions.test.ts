@@ -27,7 +27,8 @@ test('a write of another region may be missing, and may come at any later time',
     [0, 'ok', 'write', ['x', 1]],
     [1, 'invoke', 'read', ['x', null]],
   ] as const;
-  expect(summary(...written, [1, 'ok', 'read', ['x', null]])).toBe('holds');
+  const missing = [1, 'ok', 'read', ['x', null]] as const;
+  expect(summary(...written, missing, written[2], [1, 'ok', 'read', ['x', 1]])).toBe('holds');
   expect(summary(...written, [1, 'ok', 'read', ['x', 1]])).toBe('holds');
 });
 
