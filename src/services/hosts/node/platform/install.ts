@@ -203,8 +203,10 @@ function snapshot(owner: object): () => void {
  */
 function runNow(immediate: RealImmediate): void {
   const callback = immediate._onImmediate as ((...args: unknown[]) => void) | null;
+  // Clearing it drops its arguments too.
+  const args = immediate._argv ?? [];
   clearImmediate(immediate);
-  callback?.(...(immediate._argv ?? []));
+  callback?.(...args);
 }
 
 /** Whether this is the interval of an HTTP server that `RequestTimeouts` replaces. */

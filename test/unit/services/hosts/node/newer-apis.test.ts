@@ -94,3 +94,15 @@ it('shares neither locks nor session storage with other hosts, or with the next 
   const { output } = await runPrograms({ 'a.cjs': program, 'b.cjs': program }, { at });
   expect(output).toEqual({ a: ['a null 1 0', 'a null 1 0'], b: ['a null 1 0'] });
 });
+
+// Node keeps a thousand idle parsers, and closes each further one in an immediate of its own.
+it('survives more HTTP connections than Node keeps parsers for', async () => {
+  const output = await outputOf(`const http = require('http');
+    const waiting = [];
+    const server = http.createServer((_, response) => waiting.push(response) === 510 && waiting.forEach((one) => one.end()));
+    await new Promise((resolve) => server.listen(3000, resolve));
+    const get = () => new Promise((resolve) => http.get('http://localhost:3000', { agent: false }, (response) => response.resume().on('end', resolve)));
+    await Promise.all(Array.from({ length: 510 }, get));
+    server.close(() => console.log('closed'));`);
+  expect(output).toEqual(['closed']);
+});
