@@ -4,7 +4,6 @@ import { isCustomKind } from '../../nemesis/faults/custom.ts';
 import type { Requirement } from '../definition/nodes/live-role.ts';
 import { describeMissing, missingRequirements } from '../definition/nodes/requirements.ts';
 import { isAtomic, type Test, whyUntouchable } from '../definition/tests/test.ts';
-import type { MachineSettings } from '../definition/tests/test-definition.ts';
 import { failureInNamespaces, rights, whyNoNamespaces } from '../support/machine.ts';
 import { needsOwnAddress } from './proxies/layout.ts';
 import { hasLoopbackAddresses } from './proxies/socket-table.ts';
@@ -98,41 +97,52 @@ type Settings = Pick<Test, 'nodes' | 'live'> & Partial<Pick<Test, 'workload'>>;
  */
 export function usesProxies(test: Settings): boolean {
   if (test.live.machines !== undefined) return false;
+  return asksForProxies(test) || (test.live.proxies === undefined && whyNoNamespaces() !== undefined);
+}
+
+function asksForProxies(test: Settings): boolean {
   const leavesNamespaces = Object.values(test.nodes).some(({ live }) => live?.server !== undefined);
-  return isAtomic(test) || leavesNamespaces || (test.live.proxies ?? whyNoNamespaces() !== undefined);
+  return isAtomic(test) || leavesNamespaces || test.live.proxies === true;
 }
 
 /** Why a kind of fault cannot be injected into this test on this machine; undefined if it can. */
 export function whyNotLive(kind: FaultKind, test: Settings): string | undefined {
+  return whyNotOnAnyMachine(kind, test) ?? whyMachineLacks(kind, test);
+}
+
+/** Why the test and its live settings rule out a kind of fault, however the machine is equipped. */
+export function whyNotOnAnyMachine(kind: FaultKind, test: Settings): string | undefined {
   if (isCustomKind(kind)) return undefined;
   if (needsDefinition(kind)) return NOT_DEFINED;
   if (kind === 'stalled-thread') return 'only the simulation controls single threads; "pause" stops all of them';
   if (!LIVE_KINDS.some((known) => known === kind)) return 'available only in the simulation';
   if (kind === 'fail-over' && Object.values(test.nodes).every(({ live }) => live?.promote === undefined))
     return 'no role has "promote"';
-  return test.live.machines === undefined ? whyNotHere(kind, test) : whyNotRemote(kind, test.live.machines);
+  if (test.live.machines !== undefined)
+    return REMOTE_KINDS.includes(kind) ? undefined : 'not supported on remote machines ("live.machines")';
+  if (NEED_NAMESPACES.includes(kind) && asksForProxies(test)) return 'requires namespaces';
+  // A packet filter can drop a segment, but not shorten it.
+  if (kind === 'broken-reply' && !usesProxies(test)) return 'requires --proxies';
+  const stores = Object.values(test.nodes).filter(({ hasSessions }) => hasSessions === true);
+  const [untouchable] = Object.keys(test.nodes).flatMap((role) => whyUntouchable(test, role) ?? []);
+  if ((kind === 'read-only' || kind === 'terminated-session') && stores.length === 0 && untouchable) return untouchable;
+  if (kind === 'read-only' && stores.some(({ live }) => live?.demote === undefined))
+    return 'requires stores without replicas; for replicated stores, use fail-over or crash';
+  return undefined;
 }
 
-function whyNotRemote(kind: FaultKind, machines: Readonly<Record<string, MachineSettings>>): string | undefined {
-  if (!REMOTE_KINDS.includes(kind)) return 'not supported on remote machines ("live.machines")';
-  const missing = kind === 'delay' ? byLack(Object.keys(machines), (host) => missingForDelay(machines[host]!)) : [];
-  return missing.length === 0 ? undefined : `requires ${missing.join('; ')}`;
-}
-
-function whyNotHere(kind: FaultKind, test: Settings): string | undefined {
+function whyMachineLacks(kind: FaultKind, test: Settings): string | undefined {
+  const { machines } = test.live;
+  if (machines !== undefined) {
+    const missing = kind === 'delay' ? byLack(Object.keys(machines), (host) => missingForDelay(machines[host]!)) : [];
+    return missing.length === 0 ? undefined : `requires ${missing.join('; ')}`;
+  }
   const proxies = usesProxies(test);
   const requirement = FAULT_REQUIREMENTS[kind];
   if (requirement !== undefined && !existsSync('/proc/self')) return 'requires Linux with /proc';
   const missing = requirement && describeMissing(requirement);
   if (missing !== undefined) return `requires ${missing}`;
   if (NEED_NAMESPACES.includes(kind) && proxies) return 'requires namespaces';
-  // A packet filter can drop a segment, but not shorten it.
-  if (kind === 'broken-reply' && !proxies) return 'requires --proxies';
-  const stores = Object.values(test.nodes).filter(({ hasSessions }) => hasSessions === true);
-  const [untouchable] = Object.keys(test.nodes).flatMap((role) => whyUntouchable(test, role) ?? []);
-  if ((kind === 'read-only' || kind === 'terminated-session') && stores.length === 0 && untouchable) return untouchable;
-  if (kind === 'read-only' && stores.some(({ live }) => live?.demote === undefined))
-    return 'requires stores without replicas; for replicated stores, use fail-over or crash';
   if (kind === 'power-loss' && (rights() !== 'root' || !existsSync('/dev/loop-control')))
     return 'requires root and loop devices';
   if (

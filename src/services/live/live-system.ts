@@ -24,7 +24,7 @@ import {
 } from '../definition/tests/test.ts';
 import { mayOverlap, rolesHitBy } from '../definition/tests/test-faults.ts';
 import { choosePartitions } from '../definition/tests/test-partitions.ts';
-import { missingFor, whyNotLive } from './doctor.ts';
+import { missingFor, whyNotLive, whyNotOnAnyMachine } from './doctor.ts';
 import { runLive } from './run-live.ts';
 
 const DEFAULTS = { timeLimitMillis: 45_000, faultMillis: 2_000 };
@@ -93,6 +93,7 @@ function liveRunner(test: ServiceTest, run: typeof runLive): Runner {
     replay: 'repeat',
     capabilities: { isLive: true, hidesCode: commandRolesOf(test).length > 0 },
     supports,
+    lacks: (kind) => supports(kind) !== true && whyNotOnAnyMachine(kind, test) === undefined,
     run: (plan, context) => run(test, plan, context),
     tryOut() {
       const faultMillis = faultMillisOf(test);

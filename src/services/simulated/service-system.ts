@@ -21,7 +21,7 @@ import { deepTiming, FIRST_TURN_MICROS, fitOperations, fitTiming, servicePhases 
 const CLIENT_COUNTS: readonly number[] = [2, 4, 4, 4, 8, 30];
 const MIN_OPERATIONS_PER_CLIENT = 4;
 /** The usual cost of an event, and how often each host starts in an ambush. */
-const MICROS_PER_EVENT = 15;
+const MICROS_PER_EVENT = { node: 15, command: 100 };
 const BOOTS_PER_RUN = 3;
 /** The time that an interrupted atomicity test has to finish its trial. */
 const TRIAL_GRACE_MILLIS = 10_000;
@@ -88,7 +88,7 @@ export function serviceSystem(test: ServiceTest): System {
     ...describeFaults(test),
     ...(isDeep && describeDeepSearch(test)),
     estimateMicros: (events) =>
-      MICROS_PER_EVENT * events +
+      MICROS_PER_EVENT[hasCommands ? 'command' : 'node'] * events +
       BOOTS_PER_RUN * Object.values(survey().restart.work).reduce((sum, micros) => sum + micros),
     drawTopology: (random) => buildTestTopology({ ...test, clients: drawClients(random) }),
     measure: (isColdStart, operations, isOpen) =>

@@ -3,7 +3,7 @@ import type { System } from '../../../definition/systems/system.ts';
 import type { FaultKind } from '../../../nemesis/faults/catalogue.ts';
 import { ALL_SHAPES } from '../../../nemesis/preset.ts';
 import { faultNamesOf } from './defined-faults.ts';
-import { hasPrograms, isAtomic, isDependency, isSupervised, type Test } from './test.ts';
+import { hasCluster, isAtomic, isDependency, type Test } from './test.ts';
 
 /** The simulation adds these to the default faults of such a test. Ambushes and skewed clocks are made of them. */
 export const DEEP_KINDS: readonly FaultKind[] = ['loss', 'reordering', 'clock-offset'];
@@ -16,7 +16,8 @@ export function hasDeepSearch(test: Test): boolean {
   const nodes = Object.values(test.nodes).filter((node) => node.isStore === true || !isDependency(node));
   const isTimed = (test.faultMillis ?? test.maelstrom?.nemesisInterval) !== undefined;
   if (!test.hasDefaultFaults || isTimed || test.faultLimits?.overlap === false || isAtomic(test)) return false;
-  if (!hasPrograms(test) && nodes.some((node) => isDependency(node) || isSupervised(node))) return false;
+  // A store or a cluster with hooks has a schedule of its own, which aims at its leader and waits for its elections.
+  if (nodes.some(isDependency) || hasCluster(test)) return false;
   // Two copies beside another role are usually a service and its database.
   return nodes.some(({ count }) => count >= (nodes.length === 1 ? 2 : 3));
 }

@@ -113,3 +113,15 @@ test.for([
   });
   expect(Math.max(...counts)).toBe(count);
 });
+
+test('a fault that this machine lacks keeps a run from passing, unless the settings rule it out anyway', () => {
+  const runnerWith = (live: TestDefinition['live']) => {
+    const origin = { file: 'shop.ts', exportName: 'default', overrides: {} };
+    return liveSystem(asServiceTest(completeTest(contentOf({ definition: { ...SHOP, live } }), origin))).runner;
+  };
+  const [usual, proxied] = [runnerWith({}), runnerWith({ proxies: true })];
+  for (const kind of ['power-loss', 'delay', 'crash'] as const)
+    expect(usual.lacks!(kind), kind).toBe(usual.supports(kind) !== true);
+  expect(usual.lacks!('broken-reply')).toBe(false);
+  expect([proxied.supports('power-loss'), proxied.lacks!('power-loss')]).toEqual(['requires namespaces', false]);
+});
