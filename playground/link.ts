@@ -18,6 +18,8 @@ export interface RunRequest extends Omit<PlanRequest, 'scenario'> {
   /** Ids of drawn faults. */
   readonly removed: readonly number[];
   readonly added: readonly AddedPartition[];
+  /** In an edited plan, the variant whose run gave the faults. An ambush reacts to the servers, so it depends on that. */
+  readonly faultsOf?: string | null;
 }
 
 export interface Link {
@@ -39,6 +41,7 @@ const FIELDS = [
   'ops',
   'remove',
   'partition',
+  'faults-of',
   'digest',
 ] as const;
 const PARTITION = /^([^,@]+(?:,[^,@]+)*)@(\d{1,9})-(\d{1,9})$/;
@@ -55,6 +58,7 @@ export function formatLink({ request, digest }: Link): string {
   if (removed.length > 0) fields.set('remove', removed.join(','));
   for (const { side, fromMillis, toMillis } of added)
     fields.append('partition', `${[side].flat().join(',')}@${fromMillis}-${toMillis}`);
+  if (faultsVariantOf(request) !== variant) fields.set('faults-of', faultsVariantOf(request) ?? '');
   if (digest !== undefined) fields.set('digest', digest);
   return `#${fields.toString().replaceAll('%2C', ',').replaceAll('%40', '@')}`;
 }
@@ -92,6 +96,7 @@ export function parseLink(fragment: string): Link | undefined {
     operations: parseCount('ops', fields.get('ops') ?? String(DEFAULT_OPERATIONS), MAX_OPERATIONS),
     removed: (fields.get('remove')?.split(',') ?? []).map((id) => parseSeed('fault id', id)),
     added: partitions.map(parsePartition),
+    ...(fields.has('faults-of') && { faultsOf: fields.get('faults-of') || null }),
   };
   return { request, ...(digest !== null && { digest }) };
 }
@@ -107,4 +112,9 @@ function parsePartition(text: string): AddedPartition {
 
 export function isEdited({ removed, added }: RunRequest): boolean {
   return removed.length + added.length > 0;
+}
+
+/** The variant whose run gives the faults of a request. Once they are edited, another variant meets the same ones. */
+export function faultsVariantOf(request: RunRequest): string | null {
+  return isEdited(request) && request.faultsOf !== undefined ? request.faultsOf : request.variant;
 }

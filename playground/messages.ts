@@ -10,25 +10,27 @@ export type Job =
   | { readonly kind: 'search'; readonly request: RunRequest }
   | { readonly kind: 'check'; readonly file: File; readonly options: HistoryOptions };
 
-export type HistoryOptions = Pick<
-  CheckOptions,
-  | 'spec'
-  | 'isolation'
-  | 'workload'
-  | 'claim'
-  | 'independent'
-  | 'initial'
-  | 'maxStaleness'
-  | 'ttl'
-  | 'map'
-  | 'rename'
-  | 'ignoreField'
-  | 'encoding'
-  | 'dateOrder'
-  | 'timeUnit'
-  | 'sort'
-  | 'fileOrder'
->;
+export type HistoryOptions = CheckOptions;
+
+/** A flag of `capcheck check`. */
+export interface Field {
+  /** Its key in `HistoryOptions`. */
+  readonly name: string;
+  readonly flag: string;
+  /** Such as `<time>`. Undefined for a flag without a value. */
+  readonly argument: string | undefined;
+  readonly help: string;
+  readonly isRepeated: boolean;
+}
+
+/** The flags of each kind of check, and those that all checks have. */
+export interface HistoryFields {
+  readonly spec: readonly Field[];
+  readonly isolation: readonly Field[];
+  readonly workloads: Readonly<Record<string, readonly Field[]>>;
+  readonly reading: readonly Field[];
+  readonly verdict: readonly Field[];
+}
 
 export type WorkerMessage =
   | { readonly kind: 'ready'; readonly catalog: Choices }
@@ -64,8 +66,7 @@ export interface Choices {
   readonly systems: readonly SystemChoice[];
   readonly specs: readonly string[];
   readonly levels: readonly string[];
-  /** Each with the options of `capcheck check` that it accepts. */
-  readonly workloads: readonly { readonly name: string; readonly options: readonly string[] }[];
+  readonly fields: HistoryFields;
 }
 
 /** The result of a job. */
@@ -94,7 +95,7 @@ export interface RunFacts {
   /** Faults lie between these times. */
   readonly startupMicros: number;
   readonly healMicros: number;
-  /** The faults that the seed draws, including removed ones. */
+  /** The faults of the seed's run, including removed ones. */
   readonly drawn: readonly FaultRow[];
 }
 

@@ -1,11 +1,11 @@
 import type { VNode } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
-import { formatLink, type Link, parseLink, type RunRequest } from '../link.ts';
+import { faultsVariantOf, formatLink, type Link, parseLink, type RunRequest } from '../link.ts';
 import type { Choices, HistoryOptions, RunFacts } from '../messages.ts';
 import { Engine, type Status } from './engine.ts';
 import { DEFAULT_RUN } from './examples.ts';
 import { FaultEditor } from './fault-editor.tsx';
-import { type HistoryChoice, HistoryForm } from './history-form.tsx';
+import { type HistoryChoice, HistoryForm, withFile } from './history-form.tsx';
 import { Result } from './result.tsx';
 import { RunForm } from './run-form.tsx';
 
@@ -73,8 +73,11 @@ export function App(): VNode {
   const change = (next: RunRequest): void => simulate({ request: next });
   const drop = (event: DragEvent): void => {
     event.preventDefault();
-    const file = event.dataTransfer?.files[0];
-    if (file !== undefined) check({ ...checked, file });
+    const [file, ...others] = event.dataTransfer?.files ?? [];
+    if (file === undefined || choices === undefined) return;
+    if (others.length === 0) return check(withFile(checked, file, choices));
+    engine.cancel();
+    setStatus({ kind: 'failed', message: `${others.length + 1} files were dropped. Drop one history at a time.` });
   };
   return (
     <main class="playground" onDragOver={(event) => event.preventDefault()} onDrop={drop}>
@@ -113,10 +116,10 @@ function isComplete({ spec, isolation, workload, claim }: HistoryOptions): boole
   return (spec ?? isolation ?? workload ?? claim) !== undefined;
 }
 
-/** The variant and the user's changes do not influence what a seed draws. */
+/** The user's changes do not influence what a seed draws. */
 function drawsSamePlan(one: RunRequest, other: RunRequest): boolean {
   const fields = ['system', 'seed', 'preset', 'outsideFaultModel', 'operations'] as const;
-  return fields.every((field) => one[field] === other[field]);
+  return fields.every((field) => one[field] === other[field]) && faultsVariantOf(one) === faultsVariantOf(other);
 }
 
 /** The state belongs to the router of the site. */

@@ -1,6 +1,7 @@
 import type { VNode } from 'preact';
+import { countOf } from '../../src/history/text/plain-text.ts';
 import { MICROS_PER_MILLI, MICROS_PER_SECOND } from '../../src/support/units.ts';
-import { type AddedPartition, isEdited, type RunRequest } from '../link.ts';
+import { type AddedPartition, faultsVariantOf, isEdited, type RunRequest } from '../link.ts';
 import type { FaultRow, RunFacts } from '../messages.ts';
 import { NumberField, numberIn } from './fields.tsx';
 
@@ -11,7 +12,8 @@ interface Props {
 }
 
 /** The faults of the plan on a time axis. Each can be switched off, and partitions can be added. */
-export function FaultEditor({ facts, request, onChange }: Props): VNode {
+export function FaultEditor({ facts, request: shown, onChange }: Props): VNode {
+  const request = { ...shown, faultsOf: faultsVariantOf(shown) };
   const { drawn, healMicros } = facts;
   const { removed, added } = request;
   const toggle = (id: number): void =>
@@ -20,11 +22,11 @@ export function FaultEditor({ facts, request, onChange }: Props): VNode {
     <section class="faults" aria-labelledby="fault-schedule">
       <div class="heading">
         <h2 id="fault-schedule">Fault schedule</h2>
-        {removed.length < drawn.length && (
+        {(removed.length < drawn.length || added.length > 0) && (
           <button
             type="button"
             class="link"
-            onClick={() => onChange({ ...request, removed: drawn.map(({ id }) => id) })}
+            onClick={() => onChange({ ...request, removed: drawn.map(({ id }) => id), added: [] })}
           >
             Clear all
           </button>
@@ -38,7 +40,7 @@ export function FaultEditor({ facts, request, onChange }: Props): VNode {
       <p class="help">
         {drawn.length + added.length === 0
           ? 'This plan has no faults.'
-          : `Clear a fault to run without it. The heal is at ${secondsOf(healMicros)} s.`}
+          : `${countOf(drawn.length + added.length - removed.length, 'fault')}. Clear one to run without it. The heal is at ${secondsOf(healMicros)} s.`}
       </p>
       <ul>
         {added.map((partition, i) => (

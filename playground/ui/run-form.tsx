@@ -1,6 +1,6 @@
 import type { VNode } from 'preact';
 import { useRef } from 'preact/hooks';
-import { formatLink, isEdited, MAX_OPERATIONS, type RunRequest } from '../link.ts';
+import { faultsVariantOf, formatLink, isEdited, MAX_OPERATIONS, type RunRequest } from '../link.ts';
 import type { SystemChoice } from '../messages.ts';
 import { namesOf, NumberField, numberIn, OptionGroup, Select } from './fields.tsx';
 
@@ -41,11 +41,14 @@ export function RunForm({ systems, request, onChange, onSearch }: Props): VNode 
     compared.current = null;
     change({ system: name, variant: null, outsideFaultModel: null, seed: 1, ...defaults, ...UNEDITED });
   };
-  // A variant selects the faults that reveal its bug, unless the plan is being edited or compared with the correct system.
+  // A variant selects the faults that reveal its bug, unless the user has chosen an incident, is editing the plan, or
+  // compares it with the correct system.
   const selectVariant = (name: string): void => {
     const variant = variants.find((known) => known.name === name);
     if (variant === undefined) compared.current = request.variant;
-    if (variant === undefined || name === compared.current || isEdited(request)) change({ variant: name || null });
+    const isIncident = incidents.some((incident) => incident.name === request.preset);
+    const keepsFaults = name === compared.current || isEdited(request) || isIncident;
+    if (variant === undefined || keepsFaults) change({ variant: name || null, faultsOf: faultsVariantOf(request) });
     else change({ variant: name, preset: variant.preset!, outsideFaultModel: null });
   };
   const selectFaults = (value: string): void => {

@@ -1,5 +1,14 @@
-import { checkedHistory, hasGuesses, resultOfCheck, underGuesses } from '../../src/actions/check/check.ts';
+import {
+  checkedHistory,
+  fullClaim,
+  hasGuesses,
+  progressFindings,
+  resultOfCheck,
+  underGuesses,
+} from '../../src/actions/check/check.ts';
+import { explainFindings } from '../../src/actions/check/circumstances.ts';
 import { formatResult } from '../../src/actions/check/findings-text.ts';
+import { RecentEntries } from '../../src/actions/check/recent-entries.ts';
 import { checkGuarantees } from '../../src/checkers/core/claims/check-claim.ts';
 import { labelFindings, labelSource } from '../../src/checkers/core/claims/labels.ts';
 import { adviseOnFile, checkCommand } from '../../src/cli/check/advise.ts';
@@ -9,9 +18,9 @@ import type { System } from '../../src/definition/systems/system.ts';
 import { History } from '../../src/history/history.ts';
 import { HistoryError } from '../../src/history/history-error.ts';
 import { inputOf, openChunks, visitOperations } from '../../src/history/input.ts';
-import type { Operation } from '../../src/history/operation.generated.ts';
 import { countOf } from '../../src/history/text/plain-text.ts';
 import { historyContent } from '../../src/report/html/case/case-page.tsx';
+import { formatTable } from '../../src/report/reporters/text/table.ts';
 import type { HistoryOptions, JobProgress, Outcome } from '../messages.ts';
 import { htmlOf } from './page.ts';
 import { chunksOf } from './read-file.ts';
@@ -31,19 +40,18 @@ export async function checkFile(
   const prepare = (flags: CheckOptions) => prepareJob(file.name, flags, () => Promise.resolve(catalog));
   const open = (encoding: string | undefined) => openChunks(chunksOf(file, report), encoding);
   const check = await prepare(options);
-  const operations: Operation[] = [];
-  const lines: number[] = [];
+  const entries = new RecentEntries();
   try {
     const input = await inputOf(await open(check.read.encoding), check.read);
     // The line scanner needs Node's Buffer, so a browser parses every line.
-    const { hasRealTime } = await visitOperations({ ...input, lines: undefined }, check.read, (one, line) => {
-      operations.push(one);
-      lines.push(line);
-    });
-    const history = new History(operations, { approximateTime: true, hasRealTime });
+    const { hasRealTime } = await visitOperations({ ...input, lines: undefined }, check.read, (one, line) =>
+      entries.push(one, line),
+    );
+    const history = new History(entries.operations, { approximateTime: true, hasRealTime });
     report({ text: `Checking ${countOf(history.invocations.length, 'operation')}` });
-    const asRead = labelFindings(checkGuarantees(history, check.claim), labelSource(history));
-    const guarantees = underGuesses(check, history, asRead);
+    const checked = [...checkGuarantees(history, check.claim), ...progressFindings(check)];
+    const asRead = underGuesses(check, history, labelFindings(checked, labelSource(history)));
+    const { findings: guarantees, headline } = await explainFindings(asRead, fullClaim(check), entries);
     const result = resultOfCheck(check, guarantees);
     const { verdict } = result;
     report({ text: `Verdict: ${verdict}. Drawing the page` });
@@ -55,13 +63,15 @@ export async function checkFile(
       guarantees: guarantees.map((one) => ({ name: one.name, verdict: one.verdict.verdict })),
       operations: history.invocations.length,
       notes: [],
-      output: formatResult(result) + advice.map((line) => `${line}\n`).join(''),
+      output:
+        formatResult(result, headline, options.progress === true ? formatTable : undefined) +
+        advice.map((line) => `${line}\n`).join(''),
       html: await htmlOf(historyContent({ ...checkedHistory(check, history, guarantees), command })),
       name: file.name,
     };
   } catch (error) {
     if (!(error instanceof HistoryError)) throw error;
-    const line = lines[error.place.operation ?? -1];
+    const line = entries.lines[error.place.operation ?? -1];
     const advice = await adviseOnFile({ open, prepare }, options, error);
     const place = { file: file.name, ...(line !== undefined && { line }), ...error.place };
     throw new HistoryError([error.problem, ...advice].join('\n'), place);

@@ -2,12 +2,13 @@
 import { systems } from 'capcheck/systems';
 import { isolationLevels } from '../../src/checkers/isolation/level.ts';
 import { specNames } from '../../src/checkers/linearizability/specs/catalog.ts';
+import { EXTERNAL_CONSISTENCY } from '../../src/checkers/timestamps/external-consistency.ts';
 import { DEFAULT_OPERATIONS } from '../../src/definition/plan.ts';
 import { supportedPresets, systemNamed } from '../../src/definition/systems/look-up.ts';
 import type { System } from '../../src/definition/systems/system.ts';
-import { CATALOGUE } from '../../src/workloads/catalogue/catalogue.ts';
 import type { Described, Job, JobProgress, Outcome, SystemChoice, WorkerMessage } from '../messages.ts';
 import { checkFile } from './check.ts';
+import { historyFields } from './fields.ts';
 import { runOnce, searchSeeds } from './run.ts';
 
 function send(message: WorkerMessage): void {
@@ -51,10 +52,7 @@ send({
   catalog: {
     systems: systems.map(choiceOf),
     specs: specNames,
-    levels: isolationLevels,
-    workloads: CATALOGUE.map(({ name, options, hasKeys }) => ({
-      name,
-      options: hasKeys === true ? [...options, 'independent'] : options,
-    })),
+    levels: [EXTERNAL_CONSISTENCY.name, ...isolationLevels],
+    fields: historyFields(),
   },
 });

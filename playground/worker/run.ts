@@ -1,10 +1,12 @@
 import manifest from '../../package.json' with { type: 'json' };
-import { judgeScore } from '../../src/checkers/core/claims/judge.ts';
+import { choiceName, judgeScore } from '../../src/checkers/core/claims/judge.ts';
 import { scoreRuns } from '../../src/checkers/core/claims/scorecard.ts';
+import type { Run } from '../../src/definition/run.ts';
 import type { System } from '../../src/definition/systems/system.ts';
+import { faultIntervals } from '../../src/history/fault-intervals.ts';
 import { countOf } from '../../src/history/text/plain-text.ts';
 import { STARTUP_MICROS } from '../../src/nemesis/schedules/schedule.ts';
-import type { Fault } from '../../src/nemesis/faults/catalogue.ts';
+import { eventsOf, type Fault } from '../../src/nemesis/faults/catalogue.ts';
 import type { PartitionShape } from '../../src/nemesis/partition-shapes.ts';
 import { caseCommand } from '../../src/report/command-line.ts';
 import { caseContent } from '../../src/report/html/case/case-page.tsx';
@@ -15,6 +17,7 @@ import { caseName, replayCommand } from '../../src/report/reporters/text/reprodu
 import { notesOf } from '../../src/report/reporters/text/scorecard.ts';
 import { simulatePlan } from '../../src/search/plans/run-plan.ts';
 import { withSkippedFaults } from '../../src/search/plans/skipped-faults.ts';
+import { NANOS_PER_MICRO } from '../../src/support/units.ts';
 import { planOf } from '../edit-plan.ts';
 import { isEdited, type RunRequest } from '../link.ts';
 import type { FaultRow, JobProgress, Outcome } from '../messages.ts';
@@ -27,7 +30,7 @@ type Report = (progress: JobProgress) => void;
 
 export async function runOnce(system: System, request: RunRequest, report: Report): Promise<Outcome> {
   report({ text: `Running seed ${request.seed}` });
-  const { drawn, plan } = planOf(system, request);
+  const { plan, unedited } = planOf(system, request);
   const simulated = simulatePlan(system, plan, { trace: true });
   // As in `replay`: a seed requests faults, while a case only lists them.
   const { run, result } = isEdited(request) ? simulated : withSkippedFaults(system, simulated);
@@ -38,9 +41,13 @@ export async function runOnce(system: System, request: RunRequest, report: Repor
   const failure: FailureCase = { caseFile, command, codeVersion: `${manifest.version}+playground`, result, run };
   const score = judgeScore(system.claim, scoreRuns([result]), { isNarrowed: true });
   const notes = notesOf(score).map((line) => line.trim());
+  const guarantees = result.claimResult.guarantees.map(({ name, verdict }) => ({ name, verdict: verdict.verdict }));
+  // The CAP choice has a verdict too, which shows only where no guarantee has the same.
+  if (!guarantees.some(({ verdict }) => verdict === score.verdict))
+    guarantees.push({ name: choiceName(system.claim.cap), verdict: score.verdict });
   return {
     verdict: score.verdict,
-    guarantees: result.claimResult.guarantees.map(({ name, verdict }) => ({ name, verdict: verdict.verdict })),
+    guarantees,
     operations: run.history.invocations.length,
     notes: score.notTested === undefined ? notes : [`not tested: ${score.notTested.join(', ')}`, ...notes],
     html: await htmlOf(caseContent(failure, system, { isAlone: true })),
@@ -53,7 +60,7 @@ export async function runOnce(system: System, request: RunRequest, report: Repor
       servers: plan.topology.servers,
       startupMicros: STARTUP_MICROS,
       healMicros: system.phases.healMicros,
-      drawn: drawn.faults.map((fault) => rowOf(fault, plan.topology.servers.length)),
+      drawn: rowsOf(unedited ?? run),
     },
   };
 }
@@ -71,9 +78,18 @@ export async function searchSeeds(system: System, first: RunRequest, report: Rep
   return { ...outcome, notes: [`No seed from ${first.seed} to ${last} violates a guarantee.`, ...outcome.notes] };
 }
 
-function rowOf(fault: Fault, serverCount: number): FaultRow {
-  const { id, kind, atMicros, durationMicros } = fault;
-  return { id, kind, group: faultGroupOf(kind), where: whereOf(fault, serverCount), atMicros, durationMicros };
+/** The faults of a run in the order of time. Only the history knows when a fault that waits for events took place. */
+function rowsOf({ plan, history }: Run): readonly FaultRow[] {
+  const intervals = new Map(faultIntervals(history).map((interval) => [interval.id, interval]));
+  const rows = plan.faults.map((fault): FaultRow => {
+    const { id, kind, atMicros, durationMicros } = fault;
+    const row = { id, kind, group: faultGroupOf(kind), where: whereOf(fault, plan.topology.servers.length) };
+    const interval = eventsOf(fault).length > 0 ? intervals.get(id) : undefined;
+    if (interval === undefined) return { ...row, atMicros, durationMicros };
+    const { fromNanos, toNanos } = interval;
+    return { ...row, atMicros: fromNanos / NANOS_PER_MICRO, durationMicros: (toNanos - fromNanos) / NANOS_PER_MICRO };
+  });
+  return rows.sort((a, b) => a.atMicros - b.atMicros);
 }
 
 /** Shapes that split the cluster in two, at servers that are known before the run. */

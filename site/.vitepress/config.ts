@@ -29,6 +29,7 @@ export default defineConfig({
   },
   themeConfig: {
     nav: [
+      { text: 'Contents', link: '/README' },
       { text: 'Guide', link: '/tutorials/getting-started', activeMatch: '^/(tutorials|how-to|explanation|internals)/' },
       { text: 'Case studies', link: '/systems/README', activeMatch: '^/systems/' },
       { text: 'Reference', link: '/reference/commands', activeMatch: '^/reference/' },

@@ -148,4 +148,55 @@ describe.skipIf(!HAS_CHROMIUM)(`the playground without the site (skipped where t
     expect(names.size).toBe(3);
     expect(await page.frameLocator('iframe').locator('.reproduce code').first().innerText()).toContain([...names][2]);
   });
+
+  test('lists the faults of an ambush, and "Clear all" leaves a run without any', async () => {
+    const caseOf = async () => {
+      await verdict();
+      const href = (await page.getByRole('link', { name: 'Download case' }).getAttribute('href'))!;
+      return JSON.parse(await page.evaluate(`fetch(${JSON.stringify(href)}).then((reply) => reply.text())`)).plan;
+    };
+    await open('#system=dynamo&faults=ambush&seed=4&ops=20');
+    const { faults } = await caseOf();
+    expect(faults.length).toBeGreaterThan(1);
+    expect(await page.locator('.faults li').count()).toBe(faults.length);
+    await page.locator('.faults li input').last().uncheck();
+    expect((await caseOf()).faults).toHaveLength(faults.length - 1);
+    await press('Add partition');
+    expect((await caseOf()).faults).toHaveLength(faults.length);
+    await press('Clear all');
+    const cleared = await caseOf();
+    expect([cleared.faults, cleared.priorities]).toEqual([[], undefined]);
+  });
+
+  test('a variant keeps the incident', async () => {
+    await open('#system=kafka&faults=split-brain-2013&ops=10');
+    await page.getByLabel('Variant').selectOption('acks-one');
+    await verdict();
+    expect(fields()).toMatchObject({ faults: 'split-brain-2013', variant: 'acks-one' });
+  });
+
+  test('a flag that a message asks for has a field, which lasts only as long as its file', async () => {
+    const renamed = historyOf(2).replaceAll('"write"', '"store"');
+    await openRegisterCheck();
+    await choose('renamed.jsonl', Buffer.from(renamed));
+    expect(await verdict()).toContain('--rename');
+    await page.getByText('How to read the file').click();
+    await page.getByLabel('--rename', { exact: true }).fill('store=write');
+    await page.keyboard.press('Tab');
+    expect(await verdict()).toContain('violated');
+    expect(await page.locator('.output pre').textContent()).toMatch(/^renamed.jsonl: .*\n.*line 4/);
+    await choose('other.jsonl', Buffer.from(historyOf(1)));
+    expect(await page.getByLabel('--rename', { exact: true }).inputValue()).toBe('');
+  });
+
+  test('refuses two files at once', async () => {
+    await open('#system=synod&ops=5');
+    await page.evaluate(`{
+      const dataTransfer = new DataTransfer();
+      for (const name of ['a.jsonl', 'b.jsonl']) dataTransfer.items.add(new File([''], name));
+      document.querySelector('.playground').dispatchEvent(new DragEvent('drop', { dataTransfer, bubbles: true }));
+    }`);
+    await page.getByRole('alert').getByText('Drop one history at a time').waitFor();
+    expect(await verdict()).toContain('2 files were dropped');
+  });
 });

@@ -7,7 +7,7 @@ import type { ProgressGuarantee } from '../../checkers/progress/check-progress.t
 import type { Progress } from '../../checkers/progress/measure-progress.ts';
 import type { Claim } from '../../definition/systems/claim.ts';
 import type { OtherReading, ReaderAssumption } from '../../history/assumption.ts';
-import { HistoryError } from '../../history/history-error.ts';
+import { HistoryError, locate } from '../../history/history-error.ts';
 import type { History } from '../../history/history.ts';
 import type { ReadOptions } from '../../history/input.ts';
 import type { OutcomeLog } from '../../history/outcome-log.ts';
@@ -138,4 +138,17 @@ export function resultOfCheck(job: CheckJob, findings: readonly CheckFinding[], 
 export function checkedHistory(job: CheckJob, history: History, findings: readonly CheckFinding[]): CheckedHistory {
   const { file: name, ...result } = resultOfCheck(job, findings);
   return { ...result, name, history, claim: fullClaim(job), ...(job.spec && { spec: job.spec }) };
+}
+
+/** The verdicts on progress, once the file has been read. @param instead the verdict of each, if it was not */
+export function progressFindings(job: CheckJob, instead?: Verdict): readonly CheckFinding[] {
+  try {
+    return job.progressGuarantees.map(({ name, checkLog }) => ({
+      name,
+      verdict: instead ?? checkLog(job.outcomes()),
+      isRequired: true,
+    }));
+  } catch (error) {
+    throw locate(error, { file: job.file });
+  }
 }

@@ -1,18 +1,15 @@
-import { statSync } from 'node:fs';
 import { labelFindings, mapParts } from '../../checkers/core/claims/labels.ts';
 import { shownKind } from '../../checkers/core/implicit-guarantees.ts';
 import type { Anomaly, Violated } from '../../checkers/core/verdict.ts';
 import { type FaultInterval, faultIntervals } from '../../history/fault-intervals.ts';
 import { History } from '../../history/history.ts';
-import type { ReadOptions } from '../../history/input.ts';
 import type { Operation } from '../../history/operation.generated.ts';
-import { findOperations, type FoundOperations } from '../../history/read.ts';
+import type { FoundOperations } from '../../history/read.ts';
 import { countOf, instantText, listText } from '../../history/text/plain-text.ts';
 import { Wording } from '../../history/text/wording.ts';
 import { violationSentence } from '../../report/html/case/headline.ts';
 import { faultText } from '../../report/html/faults.ts';
 import type { Check, CheckFinding } from './check.ts';
-import type { RecentEntries } from './recent-entries.ts';
 
 /** The first two lines about a violation: the anomaly, then its time, clients and active faults. */
 export interface Headline {
@@ -28,24 +25,26 @@ export interface ExplainedFindings {
   readonly headline?: Headline;
 }
 
+/** Finds entries by their indices, after a check that did not keep them. */
+export interface EntrySource {
+  find(indices: readonly number[]): FoundOperations | undefined | Promise<FoundOperations>;
+  /** See `RecentEntries.namedEntries`. */
+  readonly namedEntries?: ReadonlyMap<Operation['process'], Operation>;
+}
+
 /** An operation of an anomaly, with its line in the file. */
 type Occurrence = FoundOperations['operations'][number];
 
 const MAX_NAMED = 5;
 
 /**
- * Labels the anomalies with the clients' names, and describes the earliest one, which is nearest to the cause. Large
- * files are checked as streams, so this reads the file again, up to the last cited entry. A pipe cannot be read twice:
- * without `recent`, its anomalies keep their process numbers and are located by index.
- *
- * @param recent the entries that an online check has kept
+ * Labels the anomalies with the clients' names, and describes the earliest one, which is nearest to the cause.
+ * If the entries can't be found, the anomalies keep their process numbers and are located by index.
  */
 export async function explainFindings(
-  file: string,
-  read: ReadOptions,
   unlabelled: readonly CheckFinding[],
   claim: Check['claim'],
-  recent?: RecentEntries,
+  source: EntrySource,
 ): Promise<ExplainedFindings> {
   const anomalies = unlabelled.flatMap(({ verdict }) => (verdict.verdict === 'violated' ? verdict.anomalies : []));
   const cited = anomalies.flatMap(({ operations, occurrences = [] }) => [...operations, ...occurrences]);
@@ -55,11 +54,9 @@ export async function explainFindings(
       if (part.kind === 'operation') cited.push(part.index);
       return part;
     });
-  const found =
-    recent?.find(cited) ??
-    (cited.length > 0 && statSync(file).isFile() ? await findOperations(file, read, cited) : undefined);
+  const found = await source.find(cited);
   const entries = new Map(found?.operations.map(({ operation }) => [operation.index, operation]));
-  const excerpt = [...(found?.events ?? []), ...(recent?.namedEntries.values() ?? []), ...entries.values()];
+  const excerpt = [...(found?.events ?? []), ...(source.namedEntries?.values() ?? []), ...entries.values()];
   const wording = new Wording(excerpt, claim);
   const invokeOf = (index: number) => (entries.get(index)?.type === 'invoke' ? entries.get(index) : undefined);
   const findings =

@@ -59,6 +59,14 @@ const OPTION_OF_FLAG: Readonly<Partial<Record<keyof CheckFlags, keyof WorkloadOp
   tolerance: 'toleranceMillis',
 };
 
+/** The flags that set an option of a workload or guarantee. */
+export const WORKLOAD_FLAGS = Object.keys(OPTION_OF_FLAG) as readonly (keyof CheckFlags)[];
+
+/** The flags that set these options. */
+export function flagsFor(options: readonly (keyof WorkloadOptions)[]): readonly (keyof CheckFlags)[] {
+  return WORKLOAD_FLAGS.filter((flag) => options.includes(OPTION_OF_FLAG[flag]!));
+}
+
 /**
  * Translates flags into the options of a workload or guarantee.
  *
@@ -76,7 +84,7 @@ export function parseWorkloadOptions(
     // The reader takes this flag too.
     if (name === 'ignoreField' && !accepted.includes(option)) continue;
     if (!accepted.includes(option)) {
-      const others = table.flatMap(([flag, other]) => (accepted.includes(other) ? [flagOf(flag)] : [])).join(', ');
+      const others = flagsFor(accepted).map(flagOf).join(', ');
       throw new UsageError(`${flagOf(name)} does not apply to ${subject}${others && `, which accepts ${others}`}.`);
     }
     if (option in options)

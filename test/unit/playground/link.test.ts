@@ -16,6 +16,7 @@ describe('a link of the playground', () => {
     '#system=kafka&variant=acks-one&faults=split-brain&seed=4&ops=200',
     '#system=kafka&outside-fault-model=power-of-all-replicas&seed=0&ops=5&digest=0123456789abcdef',
     '#system=dynamo&faults=none&seed=1&ops=9&remove=1000,2001&partition=n1,n2@200-300&partition=primaries@400-500',
+    '#system=dynamo&faults=ambush&seed=1&ops=9&remove=1000&faults-of=strict-quorum',
   ])('%s is written as it was read', (fragment) => {
     expect(formatLink(parseLink(fragment)!)).toBe(fragment);
   });
@@ -35,6 +36,13 @@ describe('a link of the playground', () => {
       ...drawn,
       faults: [expect.objectContaining({ ...added, grudge }), ...others],
     });
+  });
+
+  test('an edited plan keeps the faults of an ambush for another variant', () => {
+    const link = '#system=dynamo&faults=ambush&seed=4&ops=20&partition=n1@500-900';
+    const { faults, ambush } = planIn(`${link}&variant=strict-quorum`);
+    expect([faults.length > 1, ambush]).toEqual([true, undefined]);
+    expect(planIn(`${link}&faults-of=strict-quorum`)).toMatchObject({ variant: null, faults });
   });
 
   test.each([

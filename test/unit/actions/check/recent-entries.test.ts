@@ -15,7 +15,7 @@ test('a client keeps its name after its entries were dropped', async () => {
   history.operations.forEach((entry, i) => recent.push(entry, i + 1));
   recent.drop(2);
   const findings = [{ name: UNIQUE_IDS.name, verdict: UNIQUE_IDS.check(history) }];
-  const explained = await explainFindings('pipe', {}, findings, { guarantees: [UNIQUE_IDS], operations: {} }, recent);
+  const explained = await explainFindings(findings, { guarantees: [UNIQUE_IDS], operations: {} }, recent);
   expect(explained.findings[0]!.verdict).toMatchObject({
     anomalies: [{ message: expect.stringMatching(/to alice .* and bob /) }],
   });
