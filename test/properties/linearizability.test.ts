@@ -1,8 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import { type SpecName, specNames, specOf } from '../../src/checkers/linearizability/specs/catalog.ts';
+import { withExtraOperations } from '../../src/checkers/linearizability/specs/extra-operations.ts';
 import { compareWithBruteForce } from '../helpers/linearizability/compare-with-brute-force.ts';
 import { Random } from '../helpers/linearizability/random.ts';
-import { subjects } from '../helpers/linearizability/subjects.ts';
+import { registerSubject, subjects } from '../helpers/linearizability/subjects.ts';
 import { scaled } from '../helpers/scale.ts';
 
 const HISTORIES_PER_SPEC = scaled(10_000);
@@ -25,6 +26,20 @@ describe('every verdict and certificate agrees with brute force', () => {
     expect(tally.holds + tally.violated).toBe(histories);
     expect(tally.holds).toBeGreaterThan(histories * MIN_SHARE);
     expect(tally.violated).toBeGreaterThan(histories * MIN_SHARE);
+  });
+});
+
+describe('also with swaps', () => {
+  test.each([
+    ['register', ['read', 'swap'], undefined],
+    ['cas-register', ['read', 'write', 'cas', 'swap'], undefined],
+    ['cas-register', ['read', 'write', 'cas', 'swap'], 3],
+  ] as const)('%s with %j', (name, fs, distinct) => {
+    const histories = scaled(5_000);
+    const spec = withExtraOperations(specOf(name), fs);
+    const tally = compareWithBruteForce(registerSubject(fs, distinct), spec, 0, histories);
+    expect(Math.min(tally.holds, tally.violated)).toBeGreaterThan(histories * MIN_SHARE);
+    if (distinct === undefined) expect(tally.polynomial).toBe(histories);
   });
 });
 

@@ -4,7 +4,7 @@ import type { Subject } from './random-history.ts';
 import type { Random } from './random.ts';
 
 /** A register whose writes may repeat values when `distinct` is given. */
-function registerSubject(fs: readonly string[], distinct?: number): Subject {
+export function registerSubject(fs: readonly string[], distinct?: number): Subject {
   const value = (random: Random, unique: number): number =>
     distinct === undefined ? unique + 1 : random.below(distinct);
   return {
@@ -12,18 +12,19 @@ function registerSubject(fs: readonly string[], distinct?: number): Subject {
     request(random, unique) {
       const f = random.pick(fs);
       if (f === 'read') return { f, argument: null };
-      if (f === 'write') return { f, argument: value(random, unique) };
+      if (f === 'write' || f === 'swap') return { f, argument: value(random, unique) };
       const old = random.chance(10) ? null : random.below(distinct ?? unique + 1) + (distinct === undefined ? 1 : 0);
       return { f, argument: [old, value(random, unique)] };
     },
     answer(state, { f, argument }) {
       if (f === 'read') return { state, result: state };
       if (f === 'write') return { state: argument, result: argument };
+      if (f === 'swap') return { state: argument, result: state };
       const [old, replacement] = argument as [unknown, unknown];
       return state === old ? { state: replacement, result: argument } : { state, result: null, failed: true };
     },
     wrong(random, { f }, result) {
-      if (f !== 'read') return result;
+      if (f !== 'read' && f !== 'swap') return result;
       return random.chance(20) ? null : random.below(distinct ?? 8) + (distinct === undefined ? 1 : 0);
     },
   };

@@ -232,7 +232,7 @@ function describePlainly(violation: DescribedCore): Sentence | undefined {
     case 'lost-update': {
       const twin = fOf(wrong).includes('-and-') ? others.find(({ klass }) => klass === wrong.klass) : undefined;
       if (twin) return sentence`${name(twin)} and ${name(wrong)} returned the same sum, so one increment was lost`;
-      const rival = others.find((call) => fOf(call) === 'cas');
+      const rival = others.find((call) => fOf(call) === 'cas' || fOf(call) === 'swap');
       return rival && sentence`${name(rival)} and ${name(wrong)} both replaced the same value, so one update was lost`;
     }
     case 'out-of-order': {

@@ -24,9 +24,16 @@ const WRITE = 1;
  *
  * The block of 1 must come first, since write 1 returned before read 2 began. It must also come last, since read 2
  * returned before read 1 began. So read 1 is stale. Without read 2, the order would be write 2, write 1, read 1.
+ *
+ * @param swap the position of a write that returns the old value. It counts as a `cas`, or without a result as a write.
  */
-export function checkRegister(calls: CallTable, values: ValueNumbers, initial: unknown): FastOutcome {
-  const register = new RegisterCheck(calls, values, values.idOf(initial));
+export function checkRegister(
+  calls: CallTable,
+  values: ValueNumbers,
+  initial: unknown,
+  swap: number = NONE,
+): FastOutcome {
+  const register = new RegisterCheck(calls, values, values.idOf(initial), swap);
   return register.check();
 }
 
@@ -44,7 +51,7 @@ class RegisterCheck {
   readonly #value: Int32Array;
   readonly #old: Int32Array;
 
-  constructor(calls: CallTable, values: ValueNumbers, initial: number) {
+  constructor(calls: CallTable, values: ValueNumbers, initial: number, swap: number) {
     this.#calls = calls;
     this.#values = values;
     this.#numbers = new LocalNumbers(2 * calls.length + 1, values.count);
@@ -52,7 +59,7 @@ class RegisterCheck {
     this.#value = new Int32Array(calls.length);
     this.#old = new Int32Array(calls.length).fill(NONE);
     this.#nextRead = new Int32Array(calls.length);
-    this.#number();
+    this.#number(swap);
     const { count } = this.#numbers;
     this.#writer = new Int32Array(count).fill(NONE);
     this.#next = new Int32Array(count).fill(NONE);
@@ -103,12 +110,15 @@ class RegisterCheck {
     return this.#nextRead[read]!;
   }
 
-  #number(): void {
+  #number(swap: number): void {
     const calls = this.#calls;
     for (let row = 0; row < calls.length; row++) {
       if (this.#isRead(row)) this.#value[row] = calls.hasReturned(row) ? this.#numbers.of(calls.resultOf(row)) : NONE;
       else if (calls.operationOf(row) === WRITE) this.#value[row] = this.#numbers.of(calls.argumentOf(row));
-      else {
+      else if (calls.operationOf(row) === swap) {
+        if (calls.hasReturned(row)) this.#old[row] = this.#numbers.of(calls.resultOf(row));
+        this.#value[row] = this.#numbers.of(calls.argumentOf(row));
+      } else {
         this.#old[row] = this.#numbers.of(this.#values.firstOf(calls.argumentOf(row)));
         this.#value[row] = this.#numbers.of(this.#values.secondOf(calls.argumentOf(row)));
       }

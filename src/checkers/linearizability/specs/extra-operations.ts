@@ -1,4 +1,4 @@
-// Operations that a built-in spec has only if a history uses them, because they rule out its polynomial checker and its
+// Operations that a built-in spec has only if a history uses them, because they change its polynomial checker and its
 // minimisation by values: `swap`, a write that returns the previous value, and the `size` of a collection.
 import { assume } from '../../../history/assumption.ts';
 import { sameValue } from '../../../history/canonical.ts';
@@ -7,8 +7,9 @@ import { INVOKE, OK } from '../../../history/operation.ts';
 import { isInteger } from '../../core/operations/integer.ts';
 import type { Assumption, VerdictKind } from '../../core/verdict.ts';
 import { counterpartOf, fIdAt, processAt, typeAt, valueIdAt } from '../events.ts';
-import { inapplicable } from '../fast/fast-checker.ts';
-import type { Call, Spec } from '../spec.ts';
+import { type FastChecker, inapplicable } from '../fast/fast-checker.ts';
+import { checkRegister } from '../fast/register.ts';
+import type { Call, SeparateValues, Spec } from '../spec.ts';
 import { bagSpec, fifoQueueSpec, priorityQueueSpec, stackSpec } from './collections.ts';
 import { keyValueSpec } from './key-value.ts';
 import { casRegisterSpec, registerSpec } from './register.ts';
@@ -26,14 +27,14 @@ const NULL = 0;
 
 /** The spec with `swap` or `size`, if it can have one that is among these names. Otherwise the spec itself. */
 export function withExtraOperations(spec: Spec, names: readonly string[]): Spec {
-  if (WRITES.has(spec) && names.includes('swap'))
-    return extended(spec, 'swap', 'writes return the previous value', (state, { argument, result, known }) =>
-      !known || sameValue(state, result) ? [argument] : [],
-    );
+  if (WRITES.has(spec) && names.includes('swap')) return withSwap(spec);
   if (!COLLECTIONS.includes(spec) || !names.includes('size')) return spec;
   return {
-    ...extended(spec, 'size', 'the size is read', (state, { result }) =>
-      result === (state as readonly unknown[]).length ? [state] : [],
+    ...extended(
+      spec,
+      'size',
+      () => inapplicable('the size is read'),
+      (state, { result }) => (result === (state as readonly unknown[]).length ? [state] : []),
     ),
     readOnly: ['size'],
     takesNothing: [...(spec.takesNothing ?? []), 'size'],
@@ -45,14 +46,42 @@ export function isExtraOperation(spec: Spec, f: string): boolean {
   return (f === 'swap' && WRITES.has(spec)) || (f === 'size' && COLLECTIONS.includes(spec));
 }
 
-function extended(spec: Spec, f: string, reason: string, step: Spec['step']): Spec {
+/** A swap is a `cas` whose old value is its result, so the checker and the minimisation of registers apply to it. */
+function withSwap(spec: Spec): Spec {
+  const write = WRITES.get(spec)!;
+  const swap = spec.operations.length;
+  const isOfRegister = (f: string): boolean => f !== 'append' && f !== 'delete';
+  const fast: FastChecker = (calls, values, initial) =>
+    calls.f.every((f) => f === swap || isOfRegister(spec.operations[f]!))
+      ? checkRegister(calls, values, initial, swap)
+      : inapplicable('writes return the previous value, and others append or delete');
+  const step: Spec['step'] = (state, { argument, result, known }) =>
+    !known || sameValue(state, result) ? [argument] : [];
+  const values: SeparateValues = {
+    fromAnyState: true,
+    of(call) {
+      if (call.f === 'swap' && call.known) return [call.result, call.argument];
+      return call.f === 'swap' || call.f === write ? [call.argument] : registerSpec.values!.of(call);
+    },
+    without(call, value) {
+      if (call.f !== 'swap') return registerSpec.values!.without(call, value);
+      return sameValue(call.argument, value) ? undefined : { ...call, f: write };
+    },
+  };
+  return {
+    ...extended(spec, 'swap', fast, step),
+    valuesIn: (calls) => (calls.every(({ f }) => isOfRegister(f)) ? values : undefined),
+  };
+}
+
+/** @param withIt checks the objects that have the new operation */
+function extended(spec: Spec, f: string, withIt: FastChecker, step: Spec['step']): Spec {
   const { values: _values, valuesIn: _valuesIn, monotone: _monotone, fast, ...rest } = spec;
   return {
     ...rest,
     operations: [...spec.operations, f],
     step: (state: unknown, call: Call) => (call.f === f ? step(state, call) : spec.step(state, call)),
-    fast: (calls, ...others) =>
-      calls.f.includes(spec.operations.length) ? inapplicable(reason) : fast!(calls, ...others),
+    fast: (calls, ...others) => (calls.f.includes(spec.operations.length) ? withIt : fast!)(calls, ...others),
   };
 }
 
