@@ -71,7 +71,7 @@ async function bundle(): Promise<readonly Output[]> {
     ...commonJs,
     entryPoints: SERVICE_ENTRIES.commonJs.map(sourceOf),
     bundle: true,
-    target: 'node16',
+    target: 'node26',
   });
   const libraries: Metafile[] = [];
   const shared = await build({

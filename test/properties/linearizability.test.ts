@@ -1,9 +1,11 @@
 import { describe, expect, test } from 'vitest';
+import { checkLinearizability } from '../../src/checkers/linearizability/check-linearizability.ts';
 import { type SpecName, specNames, specOf } from '../../src/checkers/linearizability/specs/catalog.ts';
 import { withExtraOperations } from '../../src/checkers/linearizability/specs/extra-operations.ts';
 import { compareWithBruteForce } from '../helpers/linearizability/compare-with-brute-force.ts';
+import { randomHistory, type Subject } from '../helpers/linearizability/random-history.ts';
 import { Random } from '../helpers/linearizability/random.ts';
-import { registerSubject, subjects } from '../helpers/linearizability/subjects.ts';
+import { collectionSubject, registerSubject, subjects } from '../helpers/linearizability/subjects.ts';
 import { scaled } from '../helpers/scale.ts';
 
 const HISTORIES_PER_SPEC = scaled(10_000);
@@ -41,6 +43,49 @@ describe('also with swaps', () => {
     expect(Math.min(tally.holds, tally.violated)).toBeGreaterThan(histories * MIN_SHARE);
     if (distinct === undefined) expect(tally.polynomial).toBe(histories);
   });
+});
+
+describe('a queue with sizes', () => {
+  const queue = collectionSubject('enqueue', 'dequeue', () => 0);
+  const subject: Subject<readonly unknown[]> = {
+    initial: [],
+    request: (random, unique) => (random.chance(25) ? { f: 'size', argument: null } : queue.request(random, unique)),
+    answer: (items, request, random) =>
+      request.f === 'size' ? { state: items, result: items.length } : queue.answer(items, request, random),
+    wrong: (random, request, result) => (request.f === 'size' ? random.below(4) : queue.wrong(random, request, result)),
+  };
+
+  test('agrees with brute force', () => {
+    const histories = scaled(20_000);
+    const tally = compareWithBruteForce(subject, withExtraOperations(specOf('fifo-queue'), ['size']), 0, histories);
+    expect(Math.min(tally.holds, tally.violated)).toBeGreaterThan(histories * MIN_SHARE);
+    expect(tally.polynomial).toBe(histories);
+  });
+
+  // Brute force is limited to histories in which few pairs of items overlap at both ends.
+  test('agrees with the plain search on longer histories', () => {
+    const verdicts = Array.from({ length: scaled(3_000) }, (_, seed) => {
+      const shape = { operations: 24, clients: 4, unknown: 10 * (seed % 2), failing: 0, wrong: 0 };
+      const history = randomHistory({ ...subject, answer: offByOne }, shape, seed);
+      const [fast, plain] = [false, true].map((generic) =>
+        checkLinearizability(history, { spec: 'fifo-queue', generic, explain: false }),
+      );
+      expect(fast!.verdict, `seed ${seed}`).toBe(plain!.verdict);
+      return fast!.verdict;
+    });
+    expect(verdicts).toEqual(expect.arrayContaining(['holds', 'violated']));
+  });
+
+  test.each([0, 5])('decides a long backlog, with %i % of timeouts', (unknown) => {
+    const history = randomHistory(subject, { operations: 3_000, clients: 5, unknown, failing: 0, wrong: 0 }, 1);
+    const { verdict, exercised } = checkLinearizability(history, { spec: 'fifo-queue' });
+    expect([verdict, exercised['searchedKeys']]).toEqual(['holds', 0]);
+  });
+
+  function offByOne(...[items, request, random]: Parameters<typeof subject.answer>) {
+    const isWrong = request.f === 'size' && random.chance(25);
+    return isWrong ? { state: items, result: items.length + 1 } : subject.answer(items, request, random);
+  }
 });
 
 /** Alternative initial states as a user gives them, and the resulting states of the object. */

@@ -31,7 +31,7 @@ export function registerSubject(fs: readonly string[], distinct?: number): Subje
 }
 
 /** A collection; `position` says which item a take gets. Items may repeat when `distinct` is given. */
-function collectionSubject(
+export function collectionSubject(
   insert: string,
   take: string,
   position: (items: readonly unknown[], random: Random) => number,

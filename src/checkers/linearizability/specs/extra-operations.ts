@@ -7,8 +7,9 @@ import { INVOKE, OK } from '../../../history/operation.ts';
 import { isInteger } from '../../core/operations/integer.ts';
 import type { Assumption, VerdictKind } from '../../core/verdict.ts';
 import { counterpartOf, fIdAt, processAt, typeAt, valueIdAt } from '../events.ts';
-import { type FastChecker, inapplicable } from '../fast/fast-checker.ts';
+import { type FastChecker, fromEmpty, inapplicable } from '../fast/fast-checker.ts';
 import { checkRegister } from '../fast/register.ts';
+import { checkSizedQueue } from '../fast/sized-queue.ts';
 import type { Call, SeparateValues, Spec } from '../spec.ts';
 import { bagSpec, fifoQueueSpec, priorityQueueSpec, stackSpec } from './collections.ts';
 import { keyValueSpec } from './key-value.ts';
@@ -33,7 +34,7 @@ export function withExtraOperations(spec: Spec, names: readonly string[]): Spec 
     ...extended(
       spec,
       'size',
-      () => inapplicable('the size is read'),
+      spec === fifoQueueSpec ? fromEmpty(checkSizedQueue) : () => inapplicable('the size is read'),
       (state, { result }) => (result === (state as readonly unknown[]).length ? [state] : []),
     ),
     readOnly: ['size'],

@@ -21,6 +21,7 @@ export function replayQueue(): Replay {
   const items: unknown[] = [];
   let head = 0;
   return (call) => {
+    if (call.f === 'size') return call.result === items.length - head;
     if (call.f === 'dequeue') return mayTake(call, head < items.length ? items[head++] : undefined);
     items.push(call.argument);
     return true;

@@ -207,7 +207,7 @@ export class Migrations {
     const files = written.filter((path) => !isInside(path, [disks.root]) && statusOf(path)?.isFile() === true);
     const stored = [sent, describeFiles(data), ...files.map((path) => readFileSync(path, 'latin1'))];
     const value = this.#valuesOfRun(host).find((one) => {
-      const pattern = new RegExp(`(?<!\\d)${one.replaceAll(/\W/g, '\\$&')}(?!\\d)`);
+      const pattern = new RegExp(`(?<!\\d)${RegExp.escape(one)}(?!\\d)`);
       return stored.some((text) => pattern.test(text));
     });
     return value && `they store ${value}, a path or an address that differs in each run`;

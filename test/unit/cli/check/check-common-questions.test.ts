@@ -59,10 +59,10 @@ describe('the size of a collection', () => {
   });
 
   test('hides no other violation if the search gives up', async () => {
-    const lines = ['enqueue 1', 'enqueue 2', 'size → 2'];
-    const flags = '--spec fifo-queue --steps 1';
-    expect(await check(flags, ...lines, 'dequeue → 1')).toEqual(result(2, 'because of size'));
-    expect(await check(flags, ...lines, 'dequeue → 2')).toEqual(result(1));
+    const lines = ['push 1', 'push 2', 'size → 2'];
+    const flags = '--spec stack --steps 1';
+    expect(await check(flags, ...lines, 'pop → 2')).toEqual(result(2, 'because of size'));
+    expect(await check(flags, ...lines, 'pop → 1')).toEqual(result(1));
   });
 
   test('has a report', async () => {

@@ -1,0 +1,141 @@
+import { partitionPoint } from '../../../support/binary-search.ts';
+import { type CallTable, NEVER, PointOrder, type ValueNumbers } from '../call-table.ts';
+import { rowsWhere } from '../sorted-rows.ts';
+import { type FastOutcome, inapplicable, violation } from './fast-checker.ts';
+import { checkFifoQueue } from './fifo-queue.ts';
+import { type Interval, type Item, type QueueCall, QueueSearch } from './unordered-items.ts';
+
+/** The `operations` of the spec. */
+const OPERATIONS = ['enqueue', 'dequeue', 'size'] as const;
+
+/** A call usually takes two or three states. Beyond this limit, the general search decides, within the user's budgets. */
+const MAX_STATES = { perCall: 20, spare: 200_000 };
+
+/**
+ * Decides a FIFO queue with `size`, when no item is enqueued twice. Without the sizes it must pass `checkFifoQueue`.
+ * The rest is a search whose states hardly depend on the order of the items, so it takes about linear time.
+ */
+export function checkSizedQueue(calls: CallTable, values: ValueNumbers): FastOutcome {
+  const updates = rowsWhere(calls.length, (row) => OPERATIONS[calls.operationOf(row)] !== 'size');
+  const plain = checkFifoQueue(calls.pick(updates), values);
+  if (plain.kind === 'inapplicable') return plain;
+  if (plain.kind === 'violation') return { ...plain, reads: plain.reads.map((row) => updates[row]!) };
+
+  const { search, sizes } = prepareSearch(calls, values);
+  const found = search.find(MAX_STATES.perCall * calls.length + MAX_STATES.spare);
+  if (found === false && search.isComplete)
+    return violation(
+      'non-linearizable',
+      [],
+      sizes.map(({ row }) => row!),
+    );
+  if (found === false || found === undefined) return inapplicable('the sizes fit no order that is easy to find');
+  return { kind: 'linearizable', order: inFifoOrder(calls, found) };
+}
+
+function prepareSearch(calls: CallTable, values: ValueNumbers): { search: QueueSearch; sizes: readonly QueueCall[] } {
+  const all = Array.from(calls.f, (f, row): QueueCall => {
+    return { f: OPERATIONS[f]!, row, value: undefined, start: calls.startOf(row), end: calls.endOf(row) };
+  });
+  const enqueues = new Map(all.flatMap((call) => (call.f === 'enqueue' ? [[calls.argumentOf(call.row!), call]] : [])));
+  const reported: Item[] = [];
+  const sizes: QueueCall[] = [];
+  for (const call of all.filter(({ f, end }) => f !== 'enqueue' && end !== NEVER)) {
+    const result = calls.resultOf(call.row!);
+    const enqueue = call.f === 'dequeue' ? enqueues.get(result) : undefined;
+    if (enqueue === undefined) sizes.push({ ...call, f: 'size', value: Number(values.valueOf(result) ?? 0) });
+    else {
+      enqueues.delete(result);
+      reported.push({ enqueue, dequeue: call });
+    }
+  }
+  const ended = withEnqueuesEnded(reported);
+  const dequeueOf = unreportedDequeues(ended);
+  const others = [...enqueues.values()].map((enqueue): Item => ({ enqueue, dequeue: dequeueOf(enqueue) }));
+  const items = [...ended, ...others.filter(({ dequeue }) => dequeue.end !== NEVER)].map(
+    ({ enqueue, dequeue }, value) => ({ enqueue: { ...enqueue, value }, dequeue: { ...dequeue, value } }),
+  );
+  const anonymous = others.flatMap(({ enqueue, dequeue }) => (dequeue.end === NEVER ? [enqueue] : []));
+  const required = [...items.flatMap(({ enqueue, dequeue }) => [enqueue, dequeue]), ...anonymous, ...sizes];
+  const spares = {
+    enqueue: anonymous.filter(({ end }) => end === NEVER),
+    dequeue: all.filter(({ f, end }) => f === 'dequeue' && end === NEVER),
+  };
+  const sorted = required.filter(({ end }) => end !== NEVER).sort((a, b) => a.start - b.start);
+  return { search: new QueueSearch(items, sorted, spares), sizes };
+}
+
+/**
+ * An enqueue of unknown outcome would overlap all later ones. But its item was dequeued, so it took effect by then, and
+ * before the enqueue of any item that was dequeued later.
+ *
+ * @param items in the order in which their dequeues began
+ */
+function withEnqueuesEnded(items: readonly Item[]): readonly Item[] {
+  const earliestEnds = minimaFrom(items.map(({ enqueue }) => enqueue.end));
+  return items.map((item) => {
+    const { enqueue, dequeue } = item;
+    if (enqueue.end !== NEVER) return item;
+    const firstLater = partitionPoint(0, items.length, (i) => items[i]!.dequeue.start < dequeue.end);
+    return { dequeue, enqueue: { ...enqueue, end: Math.min(dequeue.end, earliestEnds[firstLater]!) } };
+  });
+}
+
+/**
+ * Returns a function that says when an item has left the queue although no call returned it: after the items that were
+ * certainly enqueued before it, and before those after it. The interval has no end if there are no later items.
+ */
+function unreportedDequeues(items: readonly Item[]): (enqueue: Interval) => QueueCall {
+  const byEnd = items.toSorted((a, b) => a.enqueue.end - b.enqueue.end);
+  const latestStarts = [0];
+  for (const { dequeue } of byEnd) latestStarts.push(Math.max(latestStarts.at(-1)!, dequeue.start));
+  const byStart = items.toSorted((a, b) => a.enqueue.start - b.enqueue.start);
+  const earliestEnds = minimaFrom(byStart.map(({ dequeue }) => dequeue.end));
+  return (enqueue) => {
+    const earlier = partitionPoint(0, byEnd.length, (i) => byEnd[i]!.enqueue.end < enqueue.start);
+    const notLater = partitionPoint(0, byStart.length, (i) => byStart[i]!.enqueue.start < enqueue.end);
+    const start = Math.max(enqueue.start, latestStarts[earlier]!);
+    return { f: 'dequeue', row: undefined, value: undefined, start, end: earliestEnds[notLater]! };
+  };
+}
+
+/** For each position, the least of the times from there on. NEVER for the position after the last. */
+function minimaFrom(times: readonly number[]): readonly number[] {
+  const minima = [...times, NEVER];
+  for (let i = times.length - 1; i >= 0; i--) minima[i] = Math.min(minima[i]!, minima[i + 1]!);
+  return minima;
+}
+
+/** Turns an order of the search into a linearization: between two cuts, items are enqueued in the order of their dequeues. */
+function inFifoOrder(calls: CallTable, found: readonly QueueCall[]): Int32Array {
+  const dequeuedAt = new Map(found.flatMap(({ f, value }, at) => (f === 'dequeue' ? [[value, at]] : [])));
+  const enqueuedAt = new Map<number | undefined, number>();
+  const order = new PointOrder(found.length);
+  const place = ({ row }: QueueCall, earliest: number): number => {
+    const point = Math.max(earliest, calls.startOf(row!));
+    order.place(row!, point);
+    return point;
+  };
+  let between: QueueCall[] = [];
+  let cutAt = 0;
+  const placeBetween = (): void => {
+    const { enqueue = [], dequeue = [] } = Object.groupBy(between, ({ f }) => f);
+    let [enqueueAt, dequeueAt] = [cutAt, cutAt];
+    for (const call of enqueue.sort((a, b) => dequeuedAt.get(a.value)! - dequeuedAt.get(b.value)!)) {
+      enqueueAt = place(call, enqueueAt);
+      enqueuedAt.set(call.value, enqueueAt);
+    }
+    for (const call of dequeue) dequeueAt = place(call, Math.max(dequeueAt, enqueuedAt.get(call.value) ?? 0));
+    cutAt = Math.max(enqueueAt, dequeueAt);
+    between = [];
+  };
+  for (const call of found) {
+    if (call.f === 'dequeue' || (call.f === 'enqueue' && call.value !== undefined)) between.push(call);
+    else {
+      placeBetween();
+      cutAt = place(call, cutAt);
+    }
+  }
+  placeBetween();
+  return order.finish();
+}
