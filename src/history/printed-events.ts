@@ -2,7 +2,7 @@
 // one of the `FORMS`.
 import { isPlainObject } from './canonical.ts';
 import { lineReader } from './effects.ts';
-import { parseJson, withoutBigints } from './json/exact-json.ts';
+import { parseWithoutBigints } from './json/exact-json.ts';
 import { clipped } from './text/plain-text.ts';
 
 const FORMS = { elected: 'GROUP', agreed: 'LOG POSITION JSON', state: 'JSON' } as const;
@@ -86,7 +86,7 @@ export class PrintedEvents {
     if (json === undefined) return 'it needs a name, a non-negative integer and an entry';
     let value: unknown;
     try {
-      value = withoutBigints(parseJson(json));
+      value = parseWithoutBigints(json);
     } catch (error) {
       return `invalid JSON: ${(error as Error).message}`;
     }

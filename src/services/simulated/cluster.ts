@@ -225,7 +225,7 @@ export class SimulatedCluster {
    */
   run<T>(simulate: () => T): T {
     assertCanDrain();
-    const uninstall = installPlatform();
+    const uninstall = installPlatform(this.#simulation.kernel.trace !== undefined || this.#options.recordsCalls === true);
     try {
       const result = simulate();
       if (this.#options.mayNeverStart !== true)

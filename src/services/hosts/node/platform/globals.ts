@@ -68,6 +68,8 @@ const realGlobal = globalThis as unknown as Globals;
 const NODE_GLOBALS = new Set([...Object.getOwnPropertyNames(realGlobal), STEP_FUNCTION]);
 const REFUSED_GLOBALS = refusalsOf('globalThis', realGlobal);
 let overlaid = new Set<string>();
+/** The keys of the real global object after the last event, since listing them is slow. */
+let knownKeys: string[] | undefined;
 
 function exportOf(module: string, name: string): (process: ProcessContext) => unknown {
   return (process) => process.builtin<Globals>(module)[name];
@@ -145,9 +147,10 @@ function overlay(name: string): void {
  * undeclared variable creates a real global, which would be visible to other hosts and survive a crash.
  */
 export function claimNewGlobals({ globals }: ProcessContext, action: () => void): void {
-  const before = Object.keys(realGlobal);
+  const before = knownKeys ?? Object.keys(realGlobal);
   action();
   const after = Object.keys(realGlobal);
+  knownKeys = after.at(-1) === before.at(-1) ? after : undefined;
   // New names come last.
   for (const name of after.at(-1) === before.at(-1) ? [] : after) {
     if (before.includes(name) || overlaid.has(name)) continue;
@@ -162,5 +165,9 @@ export function overlayGlobals(): () => void {
   const before = new Set(overlaid);
   const added = Object.getOwnPropertyNames(realGlobal).filter((name) => !NODE_GLOBALS.has(name));
   for (const name of [...Object.keys(OWN_GLOBALS), ...Object.keys(REFUSED_GLOBALS), ...added]) overlay(name);
-  return () => void (overlaid = before);
+  knownKeys = undefined;
+  return () => {
+    overlaid = before;
+    knownKeys = undefined;
+  };
 }

@@ -61,6 +61,7 @@ const SYNCHRONOUS = new Set([
  * never complete, and the stalled service would look like a bug.
  */
 const realResourceHook: AsyncHook = createHook({
+  trackPromises: false,
   init(_id, type, _trigger, resource) {
     const process = currentProcess();
     if (process === undefined) return;
@@ -79,6 +80,13 @@ const realResourceHook: AsyncHook = createHook({
           `docs/reference/service-platform.md lists what is simulated.${applicationFrames()}`,
       ),
     );
+  },
+});
+
+/** Tracking promises is slow, and only a search for sources needs it. */
+const promiseHook: AsyncHook = createHook({
+  init(_id, type, _trigger, resource) {
+    if (type === 'PROMISE' && currentProcess()?.machine.findsSources()) sources.record(resource);
   },
 });
 
@@ -148,7 +156,7 @@ function scopeOfRunningProcess(): ProcessScope | undefined {
  * process is unaffected. Returns a function that restores the objects, undoing both the patches and any changes made by
  * the code under test.
  */
-export function installPlatform(): () => void {
+export function installPlatform(mayFindSources = false): () => void {
   patches ??= [
     ...PROCESS_PATCHES,
     ...TIME_PATCHES,
@@ -171,7 +179,9 @@ export function installPlatform(): () => void {
   // Stack traces end up in messages, so they must not depend on the test runner's settings.
   Object.assign(Error, { stackTraceLimit: 10, prepareStackTrace: undefined });
   realResourceHook.enable();
+  if (mayFindSources) promiseHook.enable();
   return () => {
+    if (mayFindSources) promiseHook.disable();
     if (!wasInstalled) realResourceHook.disable();
     for (const restore of restores) restore();
     restoreDefaults();

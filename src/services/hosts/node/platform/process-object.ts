@@ -45,6 +45,7 @@ export function createProcessObject(process: ProcessContext): object {
     env: createEnvironment(process),
     argv: [realProcess.execPath, ...(entry === undefined ? [] : [entry]), ...args],
     execArgv: [],
+    [Symbol.for('capcheck.ignoresStates')]: !process.machine.isWatched,
     // Claim TypeScript support, so that frameworks import their configuration directly instead of using a native
     // transpiler.
     features: Object.create(realProcess.features, { typescript: { value: 'transform' } }) as object,

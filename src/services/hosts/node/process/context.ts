@@ -21,6 +21,8 @@ export interface Hardware extends Machine {
   recordShutdown(exit: ProcessExit, cwd: string): void;
   readonly tcp: TcpStack;
   readonly disk: Disk;
+  /** Whether something looks at the states that programs report. */
+  readonly isWatched: boolean;
   /** Whether socket writes should record the line of code that caused them. This is slow. */
   readonly findsSources: () => boolean;
   /** @param leadMicros an extra delay that doesn't affect the event's random choices */

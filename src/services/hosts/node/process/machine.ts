@@ -60,6 +60,7 @@ export class BootedMachine implements Hardware {
   readonly findsSources: () => boolean;
   /** Whether `logEvent` has an effect. */
   readonly isLogged: boolean;
+  readonly isWatched: boolean;
   readonly isInterrupted: boolean;
   readonly events: PrintedEvents;
   readonly #chassis: Chassis;
@@ -83,6 +84,7 @@ export class BootedMachine implements Hardware {
     this.disk = chassis.node.disk;
     this.findsSources = chassis.findsSources;
     this.isLogged = chassis.kernel.log !== undefined;
+    this.isWatched = chassis.kernel.observer !== undefined;
     this.isInterrupted = chassis.isInterrupted;
     this.processes = chassis.processes;
     this.logs = chassis.logs;
