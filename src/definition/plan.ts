@@ -65,12 +65,19 @@ export interface Plan {
   readonly options?: RecordedOptions;
   /** The time until the heal. Required for live runs and service tests. Models default to their `phases`. */
   readonly durationMicros?: number;
+  /**
+   * Set if the run ends soon after the heal, provided that its servers assert their agreement and no invariant is broken.
+   * Those assertions show most bugs at once, and real code is slow even when idle.
+   */
+  readonly mayEndEarly?: true;
   /** Set if time 0 is the first start of the services, instead of the end of the setup phase. */
   readonly isColdStart?: true;
   /** Set if call faults were generated. Interception changes timing, so it stays on even if they are removed. */
   readonly interceptsCalls?: true;
   /** Whether `http` uses `node:http` in the clients of a simulated service. Without it, `http` uses `fetch`. */
   readonly hasLightClient?: true;
+  /** Whether `pick` returns each client's home server until the final phase, instead of avoiding those that fail. */
+  readonly staysAtHome?: true;
   /** Unsynced file changes to preserve, because shrinking showed that the failure occurs without losing them. */
   readonly savedChanges?: SavedChanges;
   /** The file system to use on all hosts that would otherwise use `posix`. */

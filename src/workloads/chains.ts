@@ -81,7 +81,7 @@ function overlap(some: readonly unknown[], others: readonly unknown[]): boolean 
 }
 
 /** The keys in `[key, value]`, in the steps of a transaction, or in the declared fields. None means the whole object. */
-function keysOf({ f, value }: PlannedOperation, declarations: Declarations): readonly unknown[] {
+export function keysOf({ f, value }: PlannedOperation, declarations: Declarations): readonly unknown[] {
   if (Array.isArray(value))
     return value.every(Array.isArray) ? value.map((step): unknown => step[1]) : value.slice(0, 1);
   if (!isFields(value)) return [];

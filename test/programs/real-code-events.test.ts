@@ -21,6 +21,7 @@ createInterface({ input: process.stdin }).on('line', async (line) => {
     setInterval(() => {
       appendFileSync('beats-7.log', '.');
       if (process.env.MODE !== 'silent') elected('g'), reportState({ mood: 'calm-' + id });
+      if (process.env.MODE === 'agreed') assertAgreed('log', 1, 'same');
       for (const peer of all) if (peer !== id) send(peer, { type: 'hello' });
     }, 500);
   } else if (process.env.MODE === 'spawn') (await import('node:child_process')).execFileSync('true');
@@ -133,6 +134,16 @@ test('a Maelstrom case shrinks to the writes that it must lose, and replays', as
   const { plan } = JSON.parse(readFileSync(join(cwd, file!), 'utf8')) as { plan: { savedChanges: object } };
   expect(Object.values(plan.savedChanges)).toContainEqual(expect.any(Number));
   expect(await cli(command!)).toEqual({ code: 1, text: expect.stringContaining('identical to the') });
+});
+
+test('only a cluster that asserts agreement has short runs, and they test only what they reached', async () => {
+  const { cli } = project();
+  const recoveryIn = async (mode: string) => {
+    const { code, text } = await cli('run program.ts --seeds 1..8 --workers 1', { MODE: mode });
+    return [code, /recovery +(holds in .*? runs)/.exec(text)?.[1]];
+  };
+  expect(await recoveryIn('silent')).toEqual([0, 'holds in 8 runs']);
+  expect(await recoveryIn('agreed')).toEqual([0, expect.stringMatching(/holds in [2-7] of 8 runs/)]);
 });
 
 test('the page shows the state that a program has printed', async () => {

@@ -204,8 +204,8 @@ export interface System extends Pick<FaultField, 'primaries' | 'whyImmune' | 'fa
    * @param isOpen see `Preset.isOpen`
    */
   measure?(isColdStart: boolean, operations: number, isOpen?: boolean): Timing;
-  /** Estimates the CPU time of a run from its number of events. The default search of an open preset is sized by it. */
-  estimateMicros?(events: number): number;
+  /** Estimates the CPU time of a run from the counts in `Run`. The default search of an open preset is sized by it. */
+  estimateMicros?(events: number, socketWrites: number): number;
   /** Replaces `defaults.operations` by a number that suits the measured speed. */
   fitOperations?(): number;
   /** The servers that a fault kind may affect, if not all: clock faults may affect only time masters, for example. */

@@ -29,6 +29,11 @@ export class RoleWatch {
     return isNew ? 'candidate' : undefined;
   }
 
+  /** Whether some server has sent this kind of message to several others at once. */
+  isBroadcast(kind: string): boolean {
+    return this.#broadcasts.has(kind) && !kind.startsWith('reply to ');
+  }
+
   /** Undefined if the program doesn't say. */
   #becamePrimary(node: Node): boolean | undefined {
     const isPrimary = node.program?.isPrimary?.();

@@ -9,7 +9,7 @@
 //
 // The ordinary faults leave damage that the system must repair without the servers or links that it has lost.
 import type { Random } from '../../workloads/random.ts';
-import { type FaultField, withoutTargets } from '../draw-fault.ts';
+import { type FaultField, isDrawable, withoutTargets } from '../draw-fault.ts';
 import { kindsOf } from '../exclusions.ts';
 import { type Fault, type FaultKind, isDiskDamage } from '../faults/catalogue.ts';
 import { type Lasting, type Preset, PRESETS } from '../preset.ts';
@@ -44,6 +44,13 @@ const ANY_OUTAGE: Lasting = { outages: formsOf(false) };
 const ANY_PERMANENT: Lasting = { outages: formsOf(true), isPermanent: true };
 const NESTED = FORMS.find(({ inside }) => inside !== undefined)!;
 const NESTED_PERCENT = 20;
+const LONE_RESTART: Lasting = { outages: ['isolated-server'], inside: ['crashed-server'] };
+/** When the last fault before a silence begins, and how long it takes. The gap lets the clients catch up. */
+const SILENCE = { begin: [0.55, 0.65], durationMicros: [100_000, 1_500_000], leadMicros: 50_000 } as const;
+/** Most are power losses, since only they leave the peers' connections open. */
+const BEFORE_SILENCE: Lasting = {
+  outages: ['power-loss', 'crashed-server', 'power-loss', 'isolated-server', 'power-loss'],
+};
 const LONG: Lasting = { outages: ['isolated-server', 'crashed-server', 'halves', 'isolated-region', 'paused-server'] };
 
 export const ENDINGS: readonly Modifier[] = [
@@ -52,9 +59,11 @@ export const ENDINGS: readonly Modifier[] = [
     description: 'one fault lasts for longer than a failover takes, and the system is checked during it',
     worksWithoutFaults: true,
     supports: inSimulation,
-    percent: ({ availability }) => (availability === undefined ? 3 : 27),
+    percent: ({ availability }) => (availability === undefined ? 3 : 23),
     wrap: (inner) => (random, preset, field) => {
       const own = random.stream('ending');
+      if (random.stream('lone restart').percent(loneRestartPercent(preset, field)))
+        return withOutage(inner, random, preset, LONE_RESTART, field, healAfter(PRELUDE, field));
       if (preset.lasting === undefined && own.percent(OWN_FAULT_PERCENT)) {
         const ambushed = withLastingStrike(inner, random, preset, field);
         if (ambushed !== undefined) return ambushed;
@@ -87,7 +96,23 @@ export const ENDINGS: readonly Modifier[] = [
       return { ...withOutage(inner, random, preset, LONG, field, healMicros), healMicros, idle };
     },
   },
+  {
+    name: 'silence',
+    description: 'a last fault hits one server, and from then on only the clients of that server send requests',
+    supports: inSimulation,
+    // Models have no connections, and servers that need a quorum keep talking anyway.
+    percent: ({ availability, failoverMicros, followsFaultModel }) =>
+      followsFaultModel !== true && availability !== undefined && failoverMicros === undefined ? 20 : 5,
+    wrap: (inner) => (random, preset, field) => withSilence(inner, random, preset, field),
+  },
 ];
+
+/** A server that must answer without a quorum has the most to get wrong when it starts alone. */
+function loneRestartPercent(preset: Preset, field: FaultField): number {
+  const isPossible = (kind: FaultKind): boolean => kindsOf(preset).includes(kind) && isDrawable(kind, field);
+  if (!isPossible('partition') || !isPossible('crash')) return 0;
+  return field.availability !== undefined && field.failoverMicros === undefined ? 35 : 5;
+}
 
 function timeAt(share: number, { healMicros }: FaultField): number {
   return Math.round(share * healMicros);
@@ -120,6 +145,27 @@ function withLastingStrike(
 ): PlanTimeline | undefined {
   const timeline = drawPrelude(inner, random, preset, { ...field, keepsStrike: true }, timeAt(AMBUSH_PRELUDE, field));
   return timeline.ambush && { ...timeline, healMicros: healAfter(AMBUSH_PRELUDE, field) };
+}
+
+/** Adds a last fault, after which most clients fall silent. */
+function withSilence(
+  inner: ScheduleDraw<PlanTimeline>,
+  random: Random,
+  preset: Preset,
+  field: FaultField,
+): PlanTimeline {
+  const own = random.stream('silence');
+  const kinds = kindsOf(preset);
+  // The prelude may have used up the power losses that the fault model allows.
+  const isLimited = field.faultModel.powerLossesAtOnce !== undefined;
+  const allowed = withoutTargets(field, (kind) => !kinds.includes(kind) || (kind === 'power-loss' && isLimited));
+  const { outer, victim } = drawOutages(own, BEFORE_SILENCE, allowed, field.healMicros);
+  if (outer === undefined) return inner(random, preset, field);
+  const timeline = drawPrelude(inner, random, preset, field, timeAt(PRELUDE, field));
+  const atMicros = own.between(timeAt(SILENCE.begin[0], field), timeAt(SILENCE.begin[1], field));
+  const last = { ...outer, id: LASTING_ID, atMicros, durationMicros: own.between(...SILENCE.durationMicros) };
+  const silence = { atMicros: atMicros - SILENCE.leadMicros, server: victim };
+  return { ...timeline, faults: endedBy([...timeline.faults, last], field.healMicros), silence };
 }
 
 /** Adds a lasting fault, in one of the preset's own forms or else of the `usual` ones. */

@@ -88,6 +88,8 @@ function isOutageName(name: string): name is OutageName {
 const VOTER_PERCENT = 70;
 
 interface DrawnOutages {
+  /** The server that the forms with one server hit. */
+  readonly victim: string;
   /** Undefined if the system can have none of the forms. */
   readonly outer: Outage | Fault | undefined;
   readonly inside: Outage | Fault | undefined;
@@ -107,6 +109,7 @@ export function drawOutages(random: Random, lasting: Lasting, field: FaultField,
   const { repetition: turn = 0 } = field;
   const stays = staying?.[turn % outer.length];
   return {
+    victim: cast.victim,
     outer: outer[turn % outer.length],
     // Shift the pairs in each round, so that all of them come up even if the lists have the same length.
     inside: inner[(Math.floor(turn / outer.length) + (turn % outer.length)) % inner.length],

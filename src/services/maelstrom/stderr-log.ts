@@ -19,10 +19,11 @@ export class StderrLog {
 
   write(text: string): void {
     if (text === '') return;
-    const clip = (line: string): string => (line.length > MAX_LINE_LENGTH ? clipped(line, MAX_LINE_LENGTH) : line);
-    const all = (this.#unfinished + text).split(/\r?\n/);
-    this.#unfinished = clip(all.pop()!);
-    const lines = all.filter((line) => !isEventLine(line)).map(clip);
+    const all = (this.#unfinished + text).split(/\r?\n/).map((line) => {
+      return line.length > MAX_LINE_LENGTH ? clipped(line, MAX_LINE_LENGTH) : line;
+    });
+    this.#unfinished = all.pop()!;
+    const lines = all.filter((line) => !isEventLine(line));
     if (lines.length === 0) return;
     this.#lines = this.#lines.concat(lines).slice(-KEPT_LINES);
     this.#onLines(lines);

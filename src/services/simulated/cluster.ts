@@ -110,6 +110,11 @@ export class SimulatedCluster {
     this.#simulation.restart(this.#simulation.nodeNamed(name));
   }
 
+  /** The number of writes to TCP connections so far. */
+  socketWrites(): number {
+    return [...this.#stacks.values()].reduce((sum, { writes }) => sum + writes, 0);
+  }
+
   /** The estimated CPU time of each server so far, in microseconds. */
   work(): Readonly<Record<string, number>> {
     const servers = [...this.#chassis.values()].filter(({ node }) => node.role === 'server');
@@ -225,7 +230,9 @@ export class SimulatedCluster {
    */
   run<T>(simulate: () => T): T {
     assertCanDrain();
-    const uninstall = installPlatform(this.#simulation.kernel.trace !== undefined || this.#options.recordsCalls === true);
+    const uninstall = installPlatform(
+      this.#simulation.kernel.trace !== undefined || this.#options.recordsCalls === true,
+    );
     try {
       const result = simulate();
       if (this.#options.mayNeverStart !== true)

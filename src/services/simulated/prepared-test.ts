@@ -143,6 +143,7 @@ export class PreparedTest {
       plan.interceptsCalls || plan.faults.some(({ kind }) => isCallFault(kind)) ? new CallLayer(test) : undefined;
     let watch: CallWatch | undefined;
     let waits: readonly string[] = [];
+    let socketWrites = 0;
     const run = runPhases(plan, { ...options, system }, (simulation, phases) => {
       system.build(simulation, plan);
       simulation.hasRemoteClients = turnsOf(test) !== undefined;
@@ -184,6 +185,7 @@ export class PreparedTest {
         if (plan.core === undefined) probes.start();
         probes.finish();
         if (mayHang(plan, simulation)) waits = cluster.describeWaits();
+        socketWrites = cluster.socketWrites();
         const copies = Object.entries(test.nodes).map(([role, { isStore }]) => (isStore ? [] : hostsOf(test, role)));
         if (copies.some((hosts) => cluster.haveTalked(hosts))) simulation.kernel.coverage.reachable(COPIES_TALK);
       });
@@ -194,6 +196,7 @@ export class PreparedTest {
     return {
       ...run,
       ...counted,
+      socketWrites,
       ...(whyUndecided !== undefined && { whyUndecided }),
       ...(waits.length > 0 && { waits }),
       ...(options.keepsOutput && { output: this.#deployment.output.lines }),

@@ -32,6 +32,8 @@ export class ServiceClient implements Client {
   readonly #setupResult: () => unknown;
   readonly #onCompletion: CompletionListener;
   readonly #backOff = new BackOff();
+  /** Set if the client stays at one server. */
+  readonly #home: string | undefined;
   #setup: Future<PromiseSettledResult<Functions>> | undefined;
   /** The hosts picked for the current operation. Retries reuse them, so that a healthy node can't hide a hung one. */
   #picks: string[] = [];
@@ -44,7 +46,7 @@ export class ServiceClient implements Client {
     sharedModules: Readonly<Record<string, unknown>>,
     setupResult: () => unknown,
     probes: Pick<SimulatedProbes, 'addClient'>,
-    { settings, hasLightClient }: Partial<Plan> = {},
+    { settings, hasLightClient, staysAtHome, topology }: Partial<Plan> = {},
   ) {
     this.#onCompletion = probes.addClient(machine.host, (operation, host) => {
       [this.#picks, this.#picked] = [host === undefined ? [] : [host], 0];
@@ -52,6 +54,7 @@ export class ServiceClient implements Client {
     });
     this.#machine = machine;
     this.#test = test;
+    this.#home = staysAtHome && topology?.clients.find(({ name }) => name === machine.host.name)?.home;
     this.#setupResult = setupResult;
     ({
       process: this.#process,
@@ -66,6 +69,7 @@ export class ServiceClient implements Client {
   }
 
   *perform({ f, value, phase }: PlannedOperation): Task<Completion> {
+    if (this.#home !== undefined && phase === 'chaos' && this.#picks.length === 0) this.#picks = [this.#home];
     const { host } = this.#machine;
     const timeoutMicros = this.#test.timeoutMillis * 1000;
     const setup = yield* host.wait(

@@ -20,9 +20,9 @@ import { deepTiming, FIRST_TURN_MICROS, fitOperations, fitTiming, servicePhases 
 /** The largest count is enough to fill a typical ten-connection pool on two hosts. */
 const CLIENT_COUNTS: readonly number[] = [2, 4, 4, 4, 8, 30];
 const MIN_OPERATIONS_PER_CLIENT = 4;
-/** The usual cost of an event, and how often each host starts in an ambush. */
-const MICROS_PER_EVENT = 15;
-const BOOTS_PER_RUN = 3;
+/** The usual cost of an event, and what HTTP's parsers and streams add to each write. */
+const MICROS_PER_EVENT = 22;
+const MICROS_PER_WRITE = 225;
 /** The time that an interrupted atomicity test has to finish its trial. */
 const TRIAL_GRACE_MILLIS = 10_000;
 
@@ -87,9 +87,11 @@ export function serviceSystem(test: ServiceTest): System {
     presets: [STARTUP],
     ...describeFaults(test),
     ...(isDeep && describeDeepSearch(test)),
-    estimateMicros: (events) =>
+    // A host starts about three times in a run, but its modules are compiled by then.
+    estimateMicros: (events, socketWrites) =>
       MICROS_PER_EVENT * events +
-      BOOTS_PER_RUN * Object.values(survey().restart.work).reduce((sum, micros) => sum + micros),
+      MICROS_PER_WRITE * socketWrites +
+      Object.values(survey().restart.work).reduce((sum, micros) => sum + micros),
     drawTopology: (random) => buildTestTopology({ ...test, clients: drawClients(random) }),
     measure: (isColdStart, operations, isOpen) =>
       isDeep && isOpen === true ? deepTiming(test, survey()) : fitTiming(test, survey, isColdStart, operations),

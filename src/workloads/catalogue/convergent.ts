@@ -33,6 +33,8 @@ import { HistoryError, show } from '../../history/history-error.ts';
 import { isSteps } from '../../history/text/operation-sentence.ts';
 import { isPair } from '../../history/text/values.ts';
 import { checkOptions, is } from '../../support/options.ts';
+import type { DrawnOperation } from '../planned-operation.ts';
+import type { Random } from '../random.ts';
 import type { Workload } from '../workload.ts';
 
 export interface ConvergentOptions<Rule = ConflictRule | 'unknown'> extends Pick<
@@ -62,6 +64,7 @@ const INSERTIONS: readonly string[] = ['add', 'insert', 'append', 'push'];
 
 /** The number of elements that are added and removed repeatedly. It is small, so that updates race. */
 const CONTESTED = 8;
+const REMOVE_ONCE_PERCENT = 60;
 
 /**
  * Checks that replicas of any value, such as a document or CRDT, agree in their final reads, and that the updates
@@ -127,16 +130,30 @@ export function convergent<const Rule extends ConflictRule | 'unknown' = 'unknow
     copies: {
       read: (value) => (isCache && value === null ? [] : [{ key: null, value: unordered ? normalize(value) : value }]),
     },
-    generator: (random) => ({
-      next(id) {
-        if (!random.percent(70)) return ['read', null];
-        if (!isSet) return ['write', id];
-        return random.percent(20)
-          ? ['add', CONTESTED + id]
-          : [random.pick(['add', 'remove']), random.between(0, CONTESTED - 1)];
-      },
-      final: () => [['read', null]],
-    }),
+    generator(random) {
+      const updateSet = drawSetUpdates(random);
+      return {
+        next(id, client) {
+          if (!random.percent(70)) return ['read', null];
+          return isSet ? updateSet(id, client) : ['write', id];
+        },
+        final: () => [['read', null]],
+      };
+    },
+  };
+}
+
+/** In some runs, most elements are added and removed only once. A later update would hide one that has come back. */
+function drawSetUpdates(random: Random): (id: number, client: number) => DrawnOperation {
+  const removesOnce = random.stream('removes once').percent(REMOVE_ONCE_PERCENT);
+  const addedBy = new Map<number, number[]>();
+  return (id, client) => {
+    if (!random.percent(removesOnce ? 85 : 20)) return [random.pick(['add', 'remove']), random.below(CONTESTED)];
+    const added = addedBy.get(client) ?? [];
+    if (removesOnce && added.length > 2 && random.percent(55))
+      return ['remove', added.splice(random.below(added.length), 1)[0]];
+    addedBy.set(client, [...added, CONTESTED + id]);
+    return ['add', CONTESTED + id];
   };
 }
 

@@ -85,6 +85,7 @@ test('any two choices of different dimensions meet as often as chance predicts',
     ['at-events', 'skewed-clocks'],
     ['chains', 'moving-clocks'],
     ['read-periods', 'skewed-clocks'],
+    ['retries', 'chains'],
   ] as const) {
     expect(share(a, b)).toBeGreaterThan(0);
     expect(Math.abs(share(a, b) - share(a) * share(b))).toBeLessThan(0.02);
@@ -225,6 +226,49 @@ test('periods with only reads last for a second or more', () => {
     );
   expect(longestGap('write')).toBeGreaterThanOrEqual(SECOND);
   expect(longestGap('read')).toBeLessThan(SECOND);
+});
+
+describe('clients', () => {
+  const plansOf = (system: System, preset: string) => seedsUpTo(8).map((seed) => drawPlan(system, { seed, preset }));
+
+  test('retry exactly the operations that have an idempotency key', () => {
+    const keyed = storeWith({ operations: { ...operations, write: { access: 'write', idempotencyKey: 'id' } } });
+    const { operations: planned } = drawPlan(keyed, { seed: 1, preset: 'none+retries' });
+    const { operations: usual } = drawPlan(keyed, { seed: 1, preset: 'none' });
+    const writes = usual.filter(({ f }) => f === 'write');
+    expect(planned.filter(({ retryOf }) => retryOf === undefined)).toEqual(usual);
+    expect(planned.filter(({ retryOf }) => retryOf !== undefined)).toMatchObject(
+      writes.map(({ id, client, f, value }) => ({ retryOf: id, client, f, value })),
+    );
+    expect(new Set(planned.map(({ id }) => id)).size).toBe(planned.length);
+    expect(drawPlan(storeWith({}), { seed: 1, preset: 'none+retries' }).operations).toEqual(usual);
+  });
+
+  test('retire a key by leaving out its last writes, and nothing else', () => {
+    const usual = plansOf(storeWith({}), 'none');
+    const left = plansOf(storeWith({}), 'none+retired-keys').flatMap((plan, i) => {
+      const idsOf = ({ operations: planned }: typeof plan, wanted: string, key: string) =>
+        planned.filter(({ f, value }) => f === wanted && (value as unknown[])[0] === key).map(({ id }) => id);
+      return KEYS.map((key) => {
+        const [kept, all] = [idsOf(plan, 'write', key), idsOf(usual[i]!, 'write', key)];
+        expect(kept).toEqual(all.slice(0, Math.max(1, kept.length)));
+        expect(idsOf(plan, 'read', key)).toEqual(idsOf(usual[i]!, 'read', key));
+        return all.length - kept.length;
+      });
+    });
+    expect(left.filter((count) => count > 0).length).toBeGreaterThan(left.length / 2);
+  });
+
+  test('fall silent after a last fault, except at the server that it hit', () => {
+    for (const { faults, operations: planned, topology } of plansOf(storeWith({}), 'power-loss+silence')) {
+      const last = faults.at(-1)!;
+      const later = planned.filter(({ earliestMicros = 0 }) => earliestMicros >= last.atMicros);
+      const homes = later.map(({ client }) => topology.clients.find(({ name }) => name === client)!.home);
+      expect(last).toMatchObject({ kind: 'power-loss', targets: [...new Set(homes)] });
+      for (const other of faults.slice(0, -1))
+        expect(other.atMicros + other.durationMicros).toBeLessThan(last.atMicros);
+    }
+  });
 });
 
 test('a lost disk combines with ambushes, unless the fault model keeps other faults away from it', () => {

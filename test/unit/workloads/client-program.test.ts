@@ -44,6 +44,19 @@ function run(operations: readonly PlannedOperation[], phases = PHASES): { simula
 }
 
 describe('ClientProgram', () => {
+  test.each([
+    ['ok', [1]],
+    ['fail', [1, 2]],
+    ['info', [1, 2]],
+  ])('after the outcome %s of an operation, performs the ids %j of it and its retry', (type, ids) => {
+    const { simulation } = run([
+      planned(1, { value: { type } }),
+      planned(2, { retryOf: 1 }),
+      planned(3, { retryOf: 9 }),
+    ]);
+    expect([...simulation.recorder.invokedAt.keys()]).toEqual(ids);
+  });
+
   test('performs its own operations, one at a time, and records both ends of each', () => {
     const { lines } = run([planned(1, {}), planned(2, { client: 'c2', thinkMicros: 50 }), planned(3, { f: 'write' })]);
     const invoked = (id: number): string => JSON.stringify({ type: 'ok', value: id });

@@ -53,6 +53,8 @@ interface Listener extends PortBinding {
 export class TcpStack implements EndpointOwner {
   /** The number of packets that this host has sent. */
   sent = 0;
+  /** The number of writes to connections. */
+  writes = 0;
   /** The hosts that it has sent them to. */
   readonly peers: Set<string> = new Set();
   /** Whether the host has tried to connect to another host since it last booted. */
@@ -262,6 +264,7 @@ export class TcpStack implements EndpointOwner {
   }
 
   announce(endpoint: Endpoint, data: string, transit: Transit): boolean {
+    this.writes++;
     const { network } = this.#simulation.kernel;
     const peer = this.#simulation.nodeNamed(endpoint.peer);
     if (!network.hasEvents(this.#node, peer)) return false;

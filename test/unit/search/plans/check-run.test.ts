@@ -70,6 +70,11 @@ describe('a run that ends early', () => {
     expect(check({ workload }, entries).verdict).toBe('holds');
     const verdicts = entries.map((__, length) => check({ workload }, entries.slice(0, length), STOPPED).verdict);
     expect(verdicts).toEqual(entries.map(() => 'unknown'));
+    // A run that its plan has shortened leaves open what only final operations show, and spoils no other run's pass.
+    const beforeFinal = entriesOf(steps.slice(0, steps.indexOf('final')));
+    const shortened = check({ workload }, beforeFinal, { type: 'shortened' }).guarantees;
+    expect(shortened.filter(({ verdict }) => ['violated', 'unknown'].includes(verdict.verdict))).toEqual([]);
+    expect(shortened.find(({ name }) => name === 'recovery')!.verdict.verdict).toBe('vacuous');
   });
 
   test.each<[string, Workload, readonly Step[]]>([

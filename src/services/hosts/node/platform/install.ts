@@ -47,7 +47,6 @@ interface RealImmediate extends NodeJS.Immediate {
 
 /** Resources that never wait for the real event loop. */
 const SYNCHRONOUS = new Set([
-  'PROMISE',
   'TickObject',
   'Microtask',
   'HTTPINCOMINGMESSAGE',

@@ -1,0 +1,191 @@
+// Thin quorums. A partition shows all steps of a protocol to the same servers. Here each kind of broadcast reaches a bare
+// majority of its own, so that quorums overlap in as few servers as possible. What the others missed arrives in a later
+// term, just behind a newer message.
+import type { Node } from '../../simulation/node.ts';
+import type { Occurrence } from '../../simulation/triggers.ts';
+import type { Random } from '../../workloads/random.ts';
+import { RoleWatch } from './roles.ts';
+import { isBetweenServers, MAX_STRIKE_MICROS, type Scene, serversOf, type Tactic } from './scene.ts';
+
+/** The kinds that a winner broadcasts this soon after its election are those of a leader. */
+const TAKEOVER_MICROS = 50_000;
+/** How long other broadcasts keep their audience: about one attempt at an election. */
+const AUDIENCE_MICROS = 150_000;
+/** The limits that keep a run's faults few, if all servers broadcast all the time. */
+const AUDIENCES_PER_SECOND = 25;
+const MAX_HOLDS_PER_SERVER = 3;
+
+export const thinQuorums: Tactic = (scene, random) => {
+  const state = new ThinQuorums(scene, random);
+  return (event) => state.see(event);
+};
+
+/** What differs from run to run, since each choice helps some bugs and hides others. */
+function drawStyle(random: Random) {
+  return {
+    /** The chance that a newer message releases a held one. */
+    releasePercent: random.pick([30, 60, 100]),
+    /** Whether it releases those of other kinds too. */
+    releasesAnyKind: random.percent(30),
+    /** The chance that an answer is held, at most. */
+    heldAnswerPercent: random.pick([0, 10, 30]),
+    /** How long a leader is heard. */
+    termMicros: random.pick([[3_000, 30_000, 120_000], [30_000, 120_000, 400_000], [400_000]]),
+    /** The most messages of each kind that one link carries in a term. */
+    maxPerLink: random.pick([2, 5, 12, 1_000]),
+    /** How many of the messages that a link withholds are held. The rest are lost. */
+    heldPerLink: random.pick([1, 2, 4]),
+  };
+}
+
+/** Who hears one kind of broadcast from one server. */
+interface Audience {
+  /** How many more messages each member hears. It is negative once messages are withheld. */
+  readonly budgets: Map<Node, number>;
+  /** The fault that loses the messages to each other server. */
+  readonly losses: Map<Node, number | undefined>;
+  /** When a new audience is drawn. A leader keeps its own. */
+  readonly untilMicros: number;
+}
+
+interface Term {
+  readonly number: number;
+  readonly sinceMicros: number;
+  /** From then on, nobody hears the leader. */
+  readonly untilMicros: number;
+}
+
+interface HeldMessage {
+  readonly fault: number;
+  readonly kind: string;
+  readonly term: number;
+}
+
+class ThinQuorums {
+  readonly #scene: Scene;
+  readonly #random: Random;
+  readonly #style: ReturnType<typeof drawStyle>;
+  readonly #roles = new RoleWatch();
+  /** The servers that have received each kind of message. */
+  readonly #receivers = new Map<string, Set<Node>>();
+  readonly #leaderKinds = new Set<string>();
+  /** Of the servers that may still take themselves for the leader. */
+  readonly #terms = new Map<Node, Term>();
+  /** By sender and kind. */
+  readonly #audiences = new Map<Node, Map<string, Audience>>();
+  /** By receiver. */
+  readonly #held = new Map<Node, readonly HeldMessage[]>();
+  /** The faults that end when a server next acts, which shows that it has handled the newer message. */
+  readonly #due = new Map<Node, number[]>();
+  #term = 0;
+
+  constructor(scene: Scene, random: Random) {
+    this.#scene = scene;
+    this.#random = random;
+    this.#style = drawStyle(random);
+  }
+
+  see(event: Occurrence): void {
+    const { node, to, name } = event;
+    for (const fault of this.#due.get(node)?.splice(0) ?? []) this.#scene.end(fault);
+    if (this.#roles.newRoleAt(event, this.#scene.nowMicros) === 'leader') this.#beginTerm(node);
+    if (!isBetweenServers(event)) return;
+    this.#receivers.set(name.kind, (this.#receivers.get(name.kind) ?? new Set()).add(to!));
+    if (this.#roles.isBroadcast(name.kind)) this.#seeBroadcast(event);
+    else this.#seeAnswer(event);
+  }
+
+  #beginTerm(leader: Node): void {
+    const { nowMicros } = this.#scene;
+    this.#forgetAudiences(leader);
+    const untilMicros = nowMicros + this.#random.pick(this.#style.termMicros);
+    this.#terms.set(leader, { number: ++this.#term, sinceMicros: nowMicros, untilMicros });
+    this.#scene.isTakeover = true;
+  }
+
+  #forgetAudiences(sender: Node): void {
+    for (const { losses } of this.#audiences.get(sender)?.values() ?? [])
+      for (const fault of losses.values()) this.#scene.end(fault);
+    this.#audiences.delete(sender);
+  }
+
+  #seeAnswer(event: Occurrence): void {
+    // A former leader that answers has heard of its successor.
+    if ((this.#terms.get(event.node)?.number ?? Infinity) < this.#term) {
+      this.#terms.delete(event.node);
+      this.#forgetAudiences(event.node);
+    }
+    const percent = this.#style.heldAnswerPercent;
+    if (percent > 0 && this.#scene.picks(this.#random, 10, percent)) this.#hold(event, 1);
+  }
+
+  #seeBroadcast(event: Occurrence): void {
+    const { node, name } = event;
+    const to = event.to!;
+    const { nowMicros } = this.#scene;
+    const own = this.#terms.get(node);
+    if (own !== undefined && nowMicros - own.sinceMicros < TAKEOVER_MICROS) this.#leaderKinds.add(name.kind);
+    const term = this.#leaderKinds.has(name.kind) ? own : undefined;
+    const { budgets, losses, untilMicros } = this.#audienceOf(event, term !== undefined);
+
+    const budget = Math.min(budgets.get(to) ?? 0, nowMicros > (term?.untilMicros ?? Infinity) ? 0 : Infinity);
+    budgets.set(to, budget - 1);
+    if (budget > 0) return this.#release(event);
+    const { heldPerLink } = this.#style;
+    if (budget === 0 && !this.#hold(event, heldPerLink)) budgets.set(to, -heldPerLink);
+    if (budgets.get(to)! > -heldPerLink || this.#scene.isPending(losses.get(to))) return;
+    // A fault that began earlier takes its messages first, so this one only gets those that are not held.
+    const durationMicros = Math.min(MAX_STRIKE_MICROS, untilMicros - nowMicros);
+    losses.set(to, this.#scene.strike({ kind: 'lost-message', targets: serversOf(event), durationMicros }));
+  }
+
+  #audienceOf({ node, name: { kind } }: Occurrence, isLeader: boolean): Audience {
+    const { nowMicros } = this.#scene;
+    const audiences = this.#audiences.get(node) ?? new Map<string, Audience>();
+    const known = audiences.get(kind);
+    if (known !== undefined && nowMicros < known.untilMicros) return known;
+
+    const random = this.#random;
+    const peers = random.shuffle([...this.#receivers.get(kind)!].filter((server) => server !== node));
+    // Quorums are made of an odd number of servers. If the receivers are even in number, the sender is one of them.
+    const bare = (peers.length + 1) >> 1;
+    let size = peers.length;
+    if (isLeader) size = random.pick([0, 1, bare, bare, bare, bare]);
+    else if (this.#scene.picks(random, AUDIENCES_PER_SECOND, 80)) size = bare;
+    const drawBudget = (): number => (isLeader ? random.between(1, this.#style.maxPerLink) : Infinity);
+    const audience = {
+      budgets: new Map(peers.slice(0, size).map((server) => [server, drawBudget()])),
+      losses: new Map(),
+      untilMicros: isLeader ? Infinity : nowMicros + AUDIENCE_MICROS,
+    };
+    this.#audiences.set(node, audiences.set(kind, audience));
+    return audience;
+  }
+
+  /** Returns false if the fault model does not allow it, or if enough messages are held. */
+  #hold(event: Occurrence, count: number): boolean {
+    const earlier = this.#held.get(event.to!)?.filter((one) => this.#scene.isPending(one.fault)) ?? [];
+    if (earlier.length >= MAX_HOLDS_PER_SERVER) return false;
+    const targets = serversOf(event);
+    const fault = this.#scene.strike({ kind: 'held-message', targets, count, durationMicros: MAX_STRIKE_MICROS });
+    if (fault === undefined) return false;
+    this.#held.set(event.to!, [...earlier, { fault, kind: event.name.kind, term: this.#term }]);
+    return true;
+  }
+
+  /** Old messages follow a new one closely, and old answers come back to its sender. */
+  #release({ node, to, name }: Occurrence): void {
+    const { releasePercent, releasesAnyKind } = this.#style;
+    const take = (receiver: Node, matches: (kind: string) => boolean): number[] => {
+      const held = this.#held.get(receiver) ?? [];
+      const isLate = ({ kind, term }: HeldMessage): boolean => term < this.#term && matches(kind);
+      const released = held.filter((one) => isLate(one) && this.#random.percent(releasePercent));
+      const kept = held.filter((one) => !released.includes(one));
+      this.#held.set(receiver, kept);
+      return released.map(({ fault }) => fault);
+    };
+    const followers = take(to!, (kind) => releasesAnyKind || kind === name.kind);
+    this.#due.set(to!, [...(this.#due.get(to!) ?? []), ...followers]);
+    for (const fault of take(node, (kind) => !this.#roles.isBroadcast(kind))) this.#scene.end(fault);
+  }
+}
