@@ -1,5 +1,5 @@
 // The CPU time that a default search takes to find published protocol bugs, as whole processes with one worker. A miss
-// counts as a minute. With --against, an earlier build searches for the same bugs. Each of --repeat searches has other seeds.
+// counts as two minutes. With --against, an earlier build searches for the same bugs. Each of --repeat searches has other seeds.
 //
 // BUGS is a JSON list of { file, variant }, whose files are in its folder. Default: the eight bugs in models/.
 // Run: npm run bench -- protocols [BUGS] [--against COMMIT|CHECKOUT] [--repeat N]
@@ -10,7 +10,7 @@ import { parseArgs } from 'node:util';
 import { buildCommit, HERE } from '../support/build-commit.ts';
 import { runCapcheck } from '../support/run-capcheck.ts';
 
-const MISS_SECONDS = 60;
+const MISS_SECONDS = 120;
 
 interface Bug {
   readonly file: string;
@@ -74,16 +74,19 @@ try {
     );
   }
   const columns = checkouts.map((_, i) => results.map((row) => row[i]));
-  const totals = columns.map((times) => times.reduce<number>((sum, seconds) => sum + (seconds ?? MISS_SECONDS), 0));
+  // A geometric mean weighs a quick bug as much as a slow one.
+  const means = columns.map((times) =>
+    times.reduce<number>((product, seconds) => product * (seconds ?? MISS_SECONDS) ** (1 / times.length), 1),
+  );
   printRow(
     'found',
     columns.map((times) => `${times.filter(Boolean).length} of ${results.length}`),
   );
   printRow(
-    'total',
-    totals.map((seconds) => `${seconds.toFixed(1)} s`),
+    'geometric mean',
+    means.map((seconds) => `${seconds.toFixed(1)} s`),
   );
-  if (totals.length > 1) console.log(`The earlier build takes ${(totals[1]! / totals[0]!).toFixed(1)} times as long.`);
+  if (means.length > 1) console.log(`The earlier build takes ${(means[1]! / means[0]!).toFixed(1)} times as long.`);
 } finally {
   rmSync(scratch, { recursive: true, force: true });
 }

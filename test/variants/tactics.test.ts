@@ -7,6 +7,7 @@ import { loadCatalog } from '../../src/services/load-catalog.ts';
 
 describe.each<[TacticName, string, string]>([
   ['quick-restarts', 'vr', 'forgotten-view-change'],
+  ['thin-quorums', 'bookkeeper', 'unfenced-recovery-reads'],
   ['thin-quorums', 'mongodb', 'position-without-term'],
 ])('%s', (tactic, model, variant) => {
   test(`finds ${variant}, and the correct ${model} holds under the same ambush`, async () => {

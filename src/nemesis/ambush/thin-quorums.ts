@@ -1,6 +1,9 @@
 // Thin quorums. A partition shows all steps of a protocol to the same servers. Here each kind of broadcast reaches a bare
 // majority of its own, so that quorums overlap in as few servers as possible. What the others missed arrives in a later
 // term, just behind a newer message.
+//
+// If a coordinator chooses the leader, no lost broadcast causes an election. So the leader loses its session instead, and
+// its last broadcast is still under way when its successor begins.
 import type { Node } from '../../simulation/node.ts';
 import type { Occurrence } from '../../simulation/triggers.ts';
 import type { Random } from '../../workloads/random.ts';
@@ -11,8 +14,13 @@ import { isBetweenServers, MAX_STRIKE_MICROS, type Scene, serversOf, type Tactic
 const TAKEOVER_MICROS = 50_000;
 /** How long other broadcasts keep their audience: about one attempt at an election. */
 const AUDIENCE_MICROS = 150_000;
-/** The limits that keep a run's faults few, if all servers broadcast all the time. */
+/** A request that a leader has sent this often, and that only one server ever gets, renews a session. */
+const RENEWALS = 3;
+/** How long before the next election a leader's last broadcast may be sent, and still be awaited. */
+const OVERLAP_MICROS = 250_000;
+/** These limits keep a run's faults few, even if all servers broadcast all the time. */
 const AUDIENCES_PER_SECOND = 25;
+const HELD_ANSWERS_PER_SECOND = 10;
 const MAX_HOLDS_PER_SERVER = 3;
 
 export const thinQuorums: Tactic = (scene, random) => {
@@ -27,9 +35,9 @@ function drawStyle(random: Random) {
     releasePercent: random.pick([30, 60, 100]),
     /** Whether it releases those of other kinds too. */
     releasesAnyKind: random.percent(30),
-    /** The chance that an answer is held, at most. */
+    /** The highest chance that an answer is held. */
     heldAnswerPercent: random.pick([0, 10, 30]),
-    /** How long a leader is heard. */
+    /** How long a leader may be heard. */
     termMicros: random.pick([[3_000, 30_000, 120_000], [30_000, 120_000, 400_000], [400_000]]),
     /** The most messages of each kind that one link carries in a term. */
     maxPerLink: random.pick([2, 5, 12, 1_000]),
@@ -38,11 +46,14 @@ function drawStyle(random: Random) {
   };
 }
 
+/** With sessions, a takeover must get through its steps, and the old broadcast may arrive after any of them. */
+const SESSION_STYLE = { releasePercent: 40, releasesAnyKind: true, heldAnswerPercent: 0, maxPerLink: 1_000_000 };
+
 /** Who hears one kind of broadcast from one server. */
 interface Audience {
-  /** How many more messages each member hears. It is negative once messages are withheld. */
+  /** How many more messages each server hears. It is negative once messages are withheld. */
   readonly budgets: Map<Node, number>;
-  /** The fault that loses the messages to each other server. */
+  /** The fault that loses the messages to each server. */
   readonly losses: Map<Node, number | undefined>;
   /** When a new audience is drawn. A leader keeps its own. */
   readonly untilMicros: number;
@@ -51,7 +62,7 @@ interface Audience {
 interface Term {
   readonly number: number;
   readonly sinceMicros: number;
-  /** From then on, nobody hears the leader. */
+  /** From then on, no quorum hears the leader. */
   readonly untilMicros: number;
 }
 
@@ -64,12 +75,11 @@ interface HeldMessage {
 class ThinQuorums {
   readonly #scene: Scene;
   readonly #random: Random;
-  readonly #style: ReturnType<typeof drawStyle>;
   readonly #roles = new RoleWatch();
   /** The servers that have received each kind of message. */
   readonly #receivers = new Map<string, Set<Node>>();
   readonly #leaderKinds = new Set<string>();
-  /** Of the servers that may still take themselves for the leader. */
+  /** The terms of the servers that may still take themselves for the leader. */
   readonly #terms = new Map<Node, Term>();
   /** By sender and kind. */
   readonly #audiences = new Map<Node, Map<string, Audience>>();
@@ -77,7 +87,10 @@ class ThinQuorums {
   readonly #held = new Map<Node, readonly HeldMessage[]>();
   /** The faults that end when a server next acts, which shows that it has handled the newer message. */
   readonly #due = new Map<Node, number[]>();
-  #term = 0;
+  #style: ReturnType<typeof drawStyle>;
+  #term: Term = { number: 0, sinceMicros: 0, untilMicros: 0 };
+  /** The last fault that lost a leader's session. Undefined if leaders have none. */
+  #lostSession: number | undefined;
 
   constructor(scene: Scene, random: Random) {
     this.#scene = scene;
@@ -92,14 +105,24 @@ class ThinQuorums {
     if (!isBetweenServers(event)) return;
     this.#receivers.set(name.kind, (this.#receivers.get(name.kind) ?? new Set()).add(to!));
     if (this.#roles.isBroadcast(name.kind)) this.#seeBroadcast(event);
+    else if (this.#renewsSession(event)) this.#loseSession(event);
     else this.#seeAnswer(event);
+  }
+
+  get #hasSessions(): boolean {
+    return this.#lostSession !== undefined;
   }
 
   #beginTerm(leader: Node): void {
     const { nowMicros } = this.#scene;
     this.#forgetAudiences(leader);
-    const untilMicros = nowMicros + this.#random.pick(this.#style.termMicros);
-    this.#terms.set(leader, { number: ++this.#term, sinceMicros: nowMicros, untilMicros });
+    this.#scene.end(this.#lostSession);
+    // A session lasts about as long as the one before it.
+    const micros = this.#hasSessions
+      ? nowMicros - this.#term.sinceMicros - this.#random.below(OVERLAP_MICROS)
+      : this.#random.pick(this.#style.termMicros);
+    this.#term = { number: this.#term.number + 1, sinceMicros: nowMicros, untilMicros: nowMicros + micros };
+    this.#terms.set(leader, this.#term);
     this.#scene.isTakeover = true;
   }
 
@@ -109,14 +132,24 @@ class ThinQuorums {
     this.#audiences.delete(sender);
   }
 
+  #renewsSession({ node, name: { kind, number } }: Occurrence): boolean {
+    if (this.#terms.get(node) !== this.#term || kind.startsWith('reply to ')) return false;
+    return number >= RENEWALS && this.#receivers.get(kind)!.size === 1;
+  }
+
+  #loseSession(event: Occurrence): void {
+    if (this.#scene.isPending(this.#lostSession)) return;
+    this.#lostSession = this.#lose(event, MAX_STRIKE_MICROS) ?? this.#lostSession;
+    this.#style = { ...this.#style, ...SESSION_STYLE };
+  }
+
   #seeAnswer(event: Occurrence): void {
     // A former leader that answers has heard of its successor.
-    if ((this.#terms.get(event.node)?.number ?? Infinity) < this.#term) {
+    if ((this.#terms.get(event.node) ?? this.#term) !== this.#term) {
       this.#terms.delete(event.node);
       this.#forgetAudiences(event.node);
     }
-    const percent = this.#style.heldAnswerPercent;
-    if (percent > 0 && this.#scene.picks(this.#random, 10, percent)) this.#hold(event, 1);
+    if (this.#scene.picks(this.#random, HELD_ANSWERS_PER_SECOND, this.#style.heldAnswerPercent)) this.#hold(event, 1);
   }
 
   #seeBroadcast(event: Occurrence): void {
@@ -128,15 +161,18 @@ class ThinQuorums {
     const term = this.#leaderKinds.has(name.kind) ? own : undefined;
     const { budgets, losses, untilMicros } = this.#audienceOf(event, term !== undefined);
 
-    const budget = Math.min(budgets.get(to) ?? 0, nowMicros > (term?.untilMicros ?? Infinity) ? 0 : Infinity);
+    // With sessions, one server goes on hearing the leader, so that a late message can complete its quorum.
+    const isSpared = this.#hasSessions && to === budgets.keys().next().value;
+    const isOver = term !== undefined && nowMicros > term.untilMicros && !isSpared;
+    const budget = Math.min(budgets.get(to) ?? 0, isOver ? 0 : Infinity);
     budgets.set(to, budget - 1);
     if (budget > 0) return this.#release(event);
+
     const { heldPerLink } = this.#style;
     if (budget === 0 && !this.#hold(event, heldPerLink)) budgets.set(to, -heldPerLink);
-    if (budgets.get(to)! > -heldPerLink || this.#scene.isPending(losses.get(to))) return;
-    // A fault that began earlier takes its messages first, so this one only gets those that are not held.
-    const durationMicros = Math.min(MAX_STRIKE_MICROS, untilMicros - nowMicros);
-    losses.set(to, this.#scene.strike({ kind: 'lost-message', targets: serversOf(event), durationMicros }));
+    // The hold has begun first, so the loss only gets the messages after it.
+    if (budgets.get(to)! <= -heldPerLink && !this.#scene.isPending(losses.get(to)))
+      losses.set(to, this.#lose(event, Math.min(MAX_STRIKE_MICROS, untilMicros - nowMicros)));
   }
 
   #audienceOf({ node, name: { kind } }: Occurrence, isLeader: boolean): Audience {
@@ -147,10 +183,10 @@ class ThinQuorums {
 
     const random = this.#random;
     const peers = random.shuffle([...this.#receivers.get(kind)!].filter((server) => server !== node));
-    // Quorums are made of an odd number of servers. If the receivers are even in number, the sender is one of them.
+    // Clusters have an odd number of servers, so if the receivers are even in number, the sender counts too.
     const bare = (peers.length + 1) >> 1;
     let size = peers.length;
-    if (isLeader) size = random.pick([0, 1, bare, bare, bare, bare]);
+    if (isLeader) size = this.#hasSessions ? bare : random.pick([0, 1, bare, bare, bare, bare]);
     else if (this.#scene.picks(random, AUDIENCES_PER_SECOND, 80)) size = bare;
     const drawBudget = (): number => (isLeader ? random.between(1, this.#style.maxPerLink) : Infinity);
     const audience = {
@@ -162,6 +198,10 @@ class ThinQuorums {
     return audience;
   }
 
+  #lose(event: Occurrence, durationMicros: number): number | undefined {
+    return this.#scene.strike({ kind: 'lost-message', targets: serversOf(event), durationMicros });
+  }
+
   /** Returns false if the fault model does not allow it, or if enough messages are held. */
   #hold(event: Occurrence, count: number): boolean {
     const earlier = this.#held.get(event.to!)?.filter((one) => this.#scene.isPending(one.fault)) ?? [];
@@ -169,7 +209,7 @@ class ThinQuorums {
     const targets = serversOf(event);
     const fault = this.#scene.strike({ kind: 'held-message', targets, count, durationMicros: MAX_STRIKE_MICROS });
     if (fault === undefined) return false;
-    this.#held.set(event.to!, [...earlier, { fault, kind: event.name.kind, term: this.#term }]);
+    this.#held.set(event.to!, [...earlier, { fault, kind: event.name.kind, term: this.#term.number }]);
     return true;
   }
 
@@ -178,7 +218,7 @@ class ThinQuorums {
     const { releasePercent, releasesAnyKind } = this.#style;
     const take = (receiver: Node, matches: (kind: string) => boolean): number[] => {
       const held = this.#held.get(receiver) ?? [];
-      const isLate = ({ kind, term }: HeldMessage): boolean => term < this.#term && matches(kind);
+      const isLate = ({ kind, term }: HeldMessage): boolean => term < this.#term.number && matches(kind);
       const released = held.filter((one) => isLate(one) && this.#random.percent(releasePercent));
       const kept = held.filter((one) => !released.includes(one));
       this.#held.set(receiver, kept);
