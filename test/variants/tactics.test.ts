@@ -12,7 +12,7 @@ describe.each<[TacticName, string, string]>([
 ])('%s', (tactic, model, variant) => {
   test(`finds ${variant}, and the correct ${model} holds under the same ambush`, async () => {
     const { systems } = await loadCatalog([`bench/protocols/models/${model}.ts`]);
-    const system = systems.find(({ name }) => name === model)!;
+    const system = systems.find(({ variants }) => variants.some(({ name }) => name === variant))!;
     const attack = (seed: number, bug: string | null) => {
       const plan = drawPlan(system, { seed, variant: bug, preset: 'ambush' });
       return simulatePlan(system, { ...plan, ambush: { ...plan.ambush!, tactics: [tactic, 'cues'] } });

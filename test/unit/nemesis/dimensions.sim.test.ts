@@ -260,14 +260,18 @@ describe('clients', () => {
   });
 
   test('fall silent after a last fault, except at the server that it hit', () => {
+    let requests = 0;
     for (const { faults, operations: planned, topology } of plansOf(storeWith({}), 'power-loss+silence')) {
       const last = faults.at(-1)!;
       const later = planned.filter(({ earliestMicros = 0 }) => earliestMicros >= last.atMicros);
       const homes = later.map(({ client }) => topology.clients.find(({ name }) => name === client)!.home);
-      expect(last).toMatchObject({ kind: 'power-loss', targets: [...new Set(homes)] });
+      expect(last.kind).toBe('power-loss');
+      for (const home of homes) expect(last).toMatchObject({ targets: [home] });
+      requests += later.length;
       for (const other of faults.slice(0, -1))
         expect(other.atMicros + other.durationMicros).toBeLessThan(last.atMicros);
     }
+    expect(requests).toBeGreaterThan(20);
   });
 });
 

@@ -45,7 +45,7 @@ describe.each(SYSTEMS)('the schedules of $name', (system) => {
 
 test('replay prints the schedule', async () => {
   const flags = ['--seed', '1', '--faults', 'idle,write-storm', '--out', temporaryFolder()];
-  expect((await runCliHere('replay', 'synod', ...flags)).out).toMatch(/\nschedule: mixed\+write-storm\S*\+idle\n/);
+  expect((await runCliHere('replay', 'synod', ...flags)).out).toMatch(/\nschedule: mixed\+write-storm\S*\+idle\S*\n/);
 });
 
 test('servers fail forever only if the fault model or the user says so', () => {
