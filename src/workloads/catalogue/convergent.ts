@@ -64,7 +64,9 @@ const INSERTIONS: readonly string[] = ['add', 'insert', 'append', 'push'];
 
 /** The number of elements that are added and removed repeatedly. It is small, so that updates race. */
 const CONTESTED = 8;
-const REMOVE_ONCE_PERCENT = 60;
+const REMOVE_ONCE_PERCENT = 55;
+
+type SetUpdates = (id: number, client: number) => DrawnOperation;
 
 /**
  * Checks that replicas of any value, such as a document or CRDT, agree in their final reads, and that the updates
@@ -131,7 +133,8 @@ export function convergent<const Rule extends ConflictRule | 'unknown' = 'unknow
       read: (value) => (isCache && value === null ? [] : [{ key: null, value: unordered ? normalize(value) : value }]),
     },
     generator(random) {
-      const updateSet = drawSetUpdates(random);
+      const removesOnce = random.stream('removes once').percent(REMOVE_ONCE_PERCENT);
+      const updateSet = removesOnce ? singleUpdates(random) : contestedUpdates(random);
       return {
         next(id, client) {
           if (!random.percent(70)) return ['read', null];
@@ -143,17 +146,20 @@ export function convergent<const Rule extends ConflictRule | 'unknown' = 'unknow
   };
 }
 
-/** In some runs, most elements are added and removed only once. A later update would hide one that has come back. */
-function drawSetUpdates(random: Random): (id: number, client: number) => DrawnOperation {
-  const removesOnce = random.stream('removes once').percent(REMOVE_ONCE_PERCENT);
+/** Updates that race on a few elements. */
+function contestedUpdates(random: Random): SetUpdates {
+  return (id) =>
+    random.percent(20) ? ['add', CONTESTED + id] : [random.pick(['add', 'remove']), random.below(CONTESTED)];
+}
+
+/** Each element is added once, and removed at most once. A later update would hide an element that has come back. */
+function singleUpdates(random: Random): SetUpdates {
   const addedBy = new Map<number, number[]>();
   return (id, client) => {
-    if (!random.percent(removesOnce ? 85 : 20)) return [random.pick(['add', 'remove']), random.below(CONTESTED)];
     const added = addedBy.get(client) ?? [];
-    if (removesOnce && added.length > 2 && random.percent(55))
-      return ['remove', added.splice(random.below(added.length), 1)[0]];
-    addedBy.set(client, [...added, CONTESTED + id]);
-    return ['add', CONTESTED + id];
+    if (added.length > 2 && random.percent(55)) return ['remove', added.splice(random.below(added.length), 1)[0]];
+    addedBy.set(client, [...added, id]);
+    return ['add', id];
   };
 }
 
