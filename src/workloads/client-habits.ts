@@ -15,6 +15,8 @@ export type ClientHabit = 'retries' | 'retired-keys';
 export interface Silence {
   readonly atMicros: number;
   readonly server: string;
+  /** When those fall silent too. */
+  readonly serverUntilMicros: number;
 }
 
 const RETIRED_PERCENT = 70;
@@ -55,11 +57,12 @@ export function withRetiredKeys(
  */
 export function withSilence(
   operations: readonly PlannedOperation[],
-  { atMicros, server }: Silence,
+  { atMicros, server, serverUntilMicros }: Silence,
   { clients }: Topology,
 ): readonly PlannedOperation[] {
   const local = clients.filter(({ home }) => home === server).map(({ name }) => name);
   return operations.filter(
-    ({ phase, client, earliestMicros = 0 }) => phase === 'final' || earliestMicros < atMicros || local.includes(client),
+    ({ phase, client, earliestMicros = 0 }) =>
+      phase === 'final' || earliestMicros < (local.includes(client) ? serverUntilMicros : atMicros),
   );
 }

@@ -45,11 +45,16 @@ const ANY_PERMANENT: Lasting = { outages: formsOf(true), isPermanent: true };
 const NESTED = FORMS.find(({ inside }) => inside !== undefined)!;
 const NESTED_PERCENT = 20;
 const LONE_RESTART: Lasting = { outages: ['isolated-server'], inside: ['crashed-server'] };
-/** When the last fault before a silence begins, and how long it takes. The gap lets the clients catch up. */
-const SILENCE = { begin: [0.55, 0.65], durationMicros: [100_000, 1_500_000], leadMicros: 50_000 } as const;
-/** Most are power losses, since only they leave the peers' connections open. */
+/** When the last fault before a silence begins. The gap after the prelude lets the clients catch up. */
+const SILENCE_BEGIN = [0.55, 0.65] as const;
+const SILENCE_LEAD_MICROS = 50_000;
+const RESTART_MICROS = [100_000, 1_500_000] as const;
+/** Long enough for the isolated server to give up on something, or to forget it. */
+const ISOLATION_MICROS = [1_500_000, 2_500_000] as const;
+/** Half are power losses, since only they leave the peers' connections open. */
 const BEFORE_SILENCE: Lasting = {
-  outages: ['power-loss', 'crashed-server', 'power-loss', 'isolated-server', 'power-loss'],
+  outages: ['power-loss', 'isolated-server', 'power-loss', 'isolated-server', 'power-loss', 'crashed-server'],
+  inside: ['peer-link'],
 };
 const LONG: Lasting = { outages: ['isolated-server', 'crashed-server', 'halves', 'isolated-region', 'paused-server'] };
 
@@ -102,7 +107,7 @@ export const ENDINGS: readonly Modifier[] = [
     supports: inSimulation,
     // Models have no connections, and servers that need a quorum keep talking anyway.
     percent: ({ availability, failoverMicros, followsFaultModel }) =>
-      followsFaultModel !== true && availability !== undefined && failoverMicros === undefined ? 20 : 5,
+      followsFaultModel !== true && availability !== undefined && failoverMicros === undefined ? 24 : 5,
     wrap: (inner) => (random, preset, field) => withSilence(inner, random, preset, field),
   },
 ];
@@ -159,13 +164,22 @@ function withSilence(
   // The prelude may have used up the power losses that the fault model allows.
   const isLimited = field.faultModel.powerLossesAtOnce !== undefined;
   const allowed = withoutTargets(field, (kind) => !kinds.includes(kind) || (kind === 'power-loss' && isLimited));
-  const { outer, victim } = drawOutages(own, BEFORE_SILENCE, allowed, field.healMicros);
+  const { outer, inside, victim } = drawOutages(own, BEFORE_SILENCE, allowed, field.healMicros);
   if (outer === undefined) return inner(random, preset, field);
   const timeline = drawPrelude(inner, random, preset, field, timeAt(PRELUDE, field));
-  const atMicros = own.between(timeAt(SILENCE.begin[0], field), timeAt(SILENCE.begin[1], field));
-  const last = { ...outer, id: LASTING_ID, atMicros, durationMicros: own.between(...SILENCE.durationMicros) };
-  const silence = { atMicros: atMicros - SILENCE.leadMicros, server: victim };
-  return { ...timeline, faults: endedBy([...timeline.faults, last], field.healMicros), silence };
+  const atMicros = own.between(timeAt(SILENCE_BEGIN[0], field), timeAt(SILENCE_BEGIN[1], field));
+  const isIsolation = outer.kind === 'partition' && inside !== undefined;
+  const durationMicros = isIsolation ? own.between(...ISOLATION_MICROS) : own.between(...RESTART_MICROS);
+  const faults: Fault[] = [...timeline.faults, { ...outer, id: LASTING_ID, atMicros, durationMicros }];
+  // An isolated server returns to one peer later than to the others, which meanwhile hear both old and new data. Nothing
+  // is written by then, so whatever they get wrong stays.
+  if (isIsolation) faults.push({ ...inside, id: LASTING_ID + 1, atMicros, durationMicros: field.healMicros });
+  const silence = {
+    atMicros: atMicros - SILENCE_LEAD_MICROS,
+    server: victim,
+    serverUntilMicros: isIsolation ? atMicros + durationMicros : Infinity,
+  };
+  return { ...timeline, faults: endedBy(faults, field.healMicros), silence };
 }
 
 /** Adds a lasting fault, in one of the preset's own forms or else of the `usual` ones. */
