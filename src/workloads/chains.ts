@@ -35,7 +35,7 @@ export function inChains(
   const pool = operations
     .filter(({ phase }) => phase === 'chaos')
     .toSorted((a, b) => a.earliestMicros! - b.earliestMicros!);
-  const keys = pool.map((operation) => keysOf(operation, declarations));
+  const keys = pool.map((operation) => plannedKeysOf(operation, declarations));
   const homes = new Map(clients.map(({ name, home }) => [name, home]));
   /** For each client, the position of its last operation in a chain. Its earlier ones are gone. */
   const taken = new Map<string, number>();
@@ -81,7 +81,7 @@ function overlap(some: readonly unknown[], others: readonly unknown[]): boolean 
 }
 
 /** The keys in `[key, value]`, in the steps of a transaction, or in the declared fields. None means the whole object. */
-export function keysOf({ f, value }: PlannedOperation, declarations: Declarations): readonly unknown[] {
+export function plannedKeysOf({ f, value }: PlannedOperation, declarations: Declarations): readonly unknown[] {
   if (Array.isArray(value))
     return value.every(Array.isArray) ? value.map((step): unknown => step[1]) : value.slice(0, 1);
   if (!isFields(value)) return [];

@@ -3,7 +3,7 @@
 // workload.
 import type { Vocabulary } from '../history/text/vocabulary.ts';
 import type { Topology } from '../simulation/topology.ts';
-import { keysOf } from './chains.ts';
+import { plannedKeysOf } from './chains.ts';
 import type { PlannedOperation } from './planned-operation.ts';
 import type { Random } from './random.ts';
 
@@ -12,7 +12,7 @@ type Declarations = Vocabulary['operations'];
 export type ClientHabit = 'retries' | 'retired-keys';
 
 /** From this time on, only the clients of one server send requests. */
-export interface Silence {
+export interface ClientSilence {
   readonly atMicros: number;
   readonly server: string;
   /** When those fall silent too. */
@@ -42,7 +42,8 @@ export function withRetiredKeys(
 ): readonly PlannedOperation[] {
   const writes = operations.filter(({ phase, f }) => phase === 'chaos' && declarations[f]?.access === 'write');
   // A plain value is its own key, like an element of a set.
-  const keyOf = (write: PlannedOperation): string => JSON.stringify(keysOf(write, declarations)[0] ?? write.value);
+  const keyOf = (write: PlannedOperation): string =>
+    JSON.stringify(plannedKeysOf(write, declarations)[0] ?? write.value);
   const removed = new Set<PlannedOperation>();
   for (const ofKey of Map.groupBy(writes, keyOf).values())
     if (random.percent(RETIRED_PERCENT))
@@ -57,7 +58,7 @@ export function withRetiredKeys(
  */
 export function withSilence(
   operations: readonly PlannedOperation[],
-  { atMicros, server, serverUntilMicros }: Silence,
+  { atMicros, server, serverUntilMicros }: ClientSilence,
   { clients }: Topology,
 ): readonly PlannedOperation[] {
   const local = clients.filter(({ home }) => home === server).map(({ name }) => name);
