@@ -33,6 +33,8 @@ import { HistoryError, show } from '../../history/history-error.ts';
 import { isSteps } from '../../history/text/operation-sentence.ts';
 import { isPair } from '../../history/text/values.ts';
 import { checkOptions, is } from '../../support/options.ts';
+import type { DrawnOperation } from '../planned-operation.ts';
+import type { Random } from '../random.ts';
 import type { Workload } from '../workload.ts';
 
 export interface ConvergentOptions<Rule = ConflictRule | 'unknown'> extends Pick<
@@ -62,6 +64,9 @@ const INSERTIONS: readonly string[] = ['add', 'insert', 'append', 'push'];
 
 /** The number of elements that are added and removed repeatedly. It is small, so that updates race. */
 const CONTESTED = 8;
+const REMOVE_ONCE_PERCENT = 55;
+
+type SetUpdates = (id: number, client: number) => DrawnOperation;
 
 /**
  * Checks that replicas of any value, such as a document or CRDT, agree in their final reads, and that the updates
@@ -127,16 +132,34 @@ export function convergent<const Rule extends ConflictRule | 'unknown' = 'unknow
     copies: {
       read: (value) => (isCache && value === null ? [] : [{ key: null, value: unordered ? normalize(value) : value }]),
     },
-    generator: (random) => ({
-      next(id) {
-        if (!random.percent(70)) return ['read', null];
-        if (!isSet) return ['write', id];
-        return random.percent(20)
-          ? ['add', CONTESTED + id]
-          : [random.pick(['add', 'remove']), random.between(0, CONTESTED - 1)];
-      },
-      final: () => [['read', null]],
-    }),
+    generator(random) {
+      const removesOnce = random.stream('removes once').percent(REMOVE_ONCE_PERCENT);
+      const updateSet = removesOnce ? singleUpdates(random) : contestedUpdates(random);
+      return {
+        next(id, client) {
+          if (!random.percent(70)) return ['read', null];
+          return isSet ? updateSet(id, client) : ['write', id];
+        },
+        final: () => [['read', null]],
+      };
+    },
+  };
+}
+
+/** Updates that race on a few elements. */
+function contestedUpdates(random: Random): SetUpdates {
+  return (id) =>
+    random.percent(20) ? ['add', CONTESTED + id] : [random.pick(['add', 'remove']), random.below(CONTESTED)];
+}
+
+/** Each element is added once, and removed at most once. A later update would hide an element that has come back. */
+function singleUpdates(random: Random): SetUpdates {
+  const addedBy = new Map<number, number[]>();
+  return (id, client) => {
+    const added = addedBy.get(client) ?? [];
+    if (added.length > 2 && random.percent(55)) return ['remove', added.splice(random.below(added.length), 1)[0]];
+    addedBy.set(client, [...added, id]);
+    return ['add', id];
   };
 }
 
