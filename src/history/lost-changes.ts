@@ -29,12 +29,24 @@ export interface LostChanges {
 /** How many of a path's earliest unsynced changes always survive, keyed by `LostChanges.id`. */
 export type SavedChanges = Readonly<Record<string, number | 'all'>>;
 
-/** The lost changes of a history, with their hosts, and their times in nanoseconds. */
-export function lostChangesOf(history: History): readonly (LostChanges & { host: string; nanos: number })[] {
+/** Lost changes as a history records them. */
+export interface RecordedLoss extends LostChanges {
+  readonly host: string;
+  readonly nanos: number;
+  /** The kind of the file event that made the first lost change, such as `write wal.log`. Older histories lack it. */
+  readonly event: string | undefined;
+}
+
+export function lostChangesOf(history: History): readonly RecordedLoss[] {
   return history
     .observations(LOST_CHANGES)
     .filter(({ value }) => isFields(value) && Array.isArray(value['changes']))
-    .map(({ time, process, value }) => ({ ...(value as LostChanges), host: String(process), nanos: time }));
+    .map((entry) => ({
+      ...(entry.value as LostChanges),
+      host: String(entry.process),
+      nanos: entry.time,
+      event: entry['event'] as string | undefined,
+    }));
 }
 
 /** Sentences that say why the changes were not durable. */

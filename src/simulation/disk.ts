@@ -1,4 +1,4 @@
-import type { SavedChanges } from '../history/lost-changes.ts';
+import type { LostChanges, SavedChanges } from '../history/lost-changes.ts';
 import type { RandomInt, DiskFiles, FileSystemName } from './disk-files.ts';
 import { Future } from './future.ts';
 import { mix } from './hash.ts';
@@ -53,6 +53,8 @@ export class Disk {
   fileSystem: FileSystemName = 'posix';
   /** Makes a change or a sync of a file, such as `sync wal.log`, an event that faults can wait for. */
   onFileEvent: ((kind: string) => void) | undefined = undefined;
+  /** Records lost changes in the history, with the kind of the file event that made the first of them. */
+  onLoss: ((lost: LostChanges, event: string) => void) | undefined = undefined;
   savedChanges: SavedChanges = {};
   /** Number of power losses and evictions that the files have had. */
   losses = 0;

@@ -31,6 +31,8 @@ export interface TracedMessage {
   /** Number of copies that the network made; 0 for a message that was lost at once. */
   readonly copies: number;
   readonly arrivals: TracedArrival[];
+  /** The TCP connection of a service's message. Pages don't embed it. */
+  readonly connection?: string | undefined;
   /** The content, for a message between the hosts of services. */
   readonly segment?: Segment;
   readonly datagram?: Datagram;

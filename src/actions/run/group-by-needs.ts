@@ -16,12 +16,11 @@ import { drawPlan } from '../../search/plans/draw-plan.ts';
 import { runPlan } from '../../search/plans/run-plan.ts';
 import type { SeedRange, Setting } from '../../search/plans/setting.ts';
 import { kindsIn } from '../../search/shrink/faults.ts';
-import { deadlineIn, hasPassed } from '../../support/deadline.ts';
+import { hasPassed } from '../../support/deadline.ts';
 import { quoted } from '../../support/shell-words.ts';
 import { isAboutInput } from '../input-errors.ts';
 import type { KeepOptions } from './keep-failures.ts';
 import type { StopConditions } from './run-with-progress.ts';
-import { MAX_MILLIS } from './shrink-budget.ts';
 
 /** The number of extra runs for each system. A failure usually takes one for each kind that it needs. */
 const MAX_RUNS = { fast: 40, medium: 20, slow: 12 };
@@ -93,7 +92,6 @@ async function findNeeds(
   terminal: Terminal,
 ): Promise<ReadonlyMap<Failure, readonly FaultKind[]>> {
   let runsLeft = MAX_RUNS[costOf(system)];
-  const limit = Math.min(deadlineIn(MAX_MILLIS), deadline);
   const prepare = (failure: Failure): FailingPlan & { readonly failure: Failure } => {
     // The whole run may show its bug in further ways, and would then seem to need faults that its shrunk case lacks.
     const plan =
@@ -102,7 +100,7 @@ async function findNeeds(
     const answers = new Map<string, boolean | undefined>([[kindsIn(plan).join(), true]]);
     const stillFails = async (variation: Plan): Promise<boolean | undefined> => {
       const key = kindsIn(variation).join();
-      if (answers.has(key) || runsLeft === 0 || hasPassed(limit) || terminal.signal.aborted) return answers.get(key);
+      if (answers.has(key) || runsLeft === 0 || hasPassed(deadline) || terminal.signal.aborted) return answers.get(key);
       runsLeft--;
       if (capabilitiesOf(system).isSlow) terminal.err(`running seed ${plan.seed} with fewer kinds of faults\n`);
       return answers.set(key, await violatesAgain(system, variation, failure)).get(key);

@@ -11,16 +11,14 @@ import { LOST_WRITE_RUNS } from '../../search/shrink/lost-writes.ts';
 import { type ShrunkRun, traceShrunk } from '../../search/shrink/shrink-case.ts';
 import { shrinkPlan } from '../../search/shrink/shrink-plan.ts';
 import type { Signature } from '../../search/shrink/signature.ts';
-import { deadlineIn, hasPassed } from '../../support/deadline.ts';
+import { hasPassed } from '../../support/deadline.ts';
 
 /** Run budgets shared by all of a system's failures. Unlike time limits, they give the same cases on every machine. */
-const MAX_RUNS = { fast: 150, medium: 50, slow: 25 };
+const MAX_RUNS = { fast: 150, medium: 100, slow: 25 };
 /** A run that ends in a livelock takes over a million steps, so each attempt counts as this many runs. */
 const RUNS_PER_LIVELOCK = 5;
-/** A plan from an ambush needs more attempts, but most of them are short. */
-const RUNS_PER_AMBUSH = 0.2;
-/** A time limit for applications so slow that even `MAX_RUNS` would take too long. */
-export const MAX_MILLIS = 180_000;
+/** A plan from an ambush needs more attempts. Most of them are short, but real code must still start for each. */
+const RUNS_PER_AMBUSH = { fast: 0.2, medium: 0.5, slow: 0.5 };
 
 /** Shrinks the failures of one system, as far as a search can afford. */
 export class ShrinkBudget {
@@ -33,7 +31,7 @@ export class ShrinkBudget {
   constructor(system: System, terminal: Terminal, deadline: number = Infinity) {
     this.#system = system;
     this.#terminal = terminal;
-    this.#deadline = Math.min(deadlineIn(MAX_MILLIS), (Date.now() + deadline) / 2);
+    this.#deadline = (Date.now() + deadline) / 2;
     this.#runs = MAX_RUNS[costOf(system)];
   }
 
@@ -46,7 +44,8 @@ export class ShrinkBudget {
     const system = this.#system;
     const terminal = this.#terminal;
     const { plan } = firstRun;
-    const cost = signature.guarantee === NO_LIVELOCK.name ? RUNS_PER_LIVELOCK : hasTriggers(plan) ? RUNS_PER_AMBUSH : 1;
+    const usualCost = hasTriggers(plan) ? RUNS_PER_AMBUSH[costOf(system)] : 1;
+    const cost = signature.guarantee === NO_LIVELOCK.name ? RUNS_PER_LIVELOCK : usualCost;
     const budget = Math.ceil(this.#runs / cost) + (lostChangesOf(firstRun.history).length > 0 ? LOST_WRITE_RUNS : 0);
     terminal.err(
       `shrinking seed ${plan.seed} in at most ${countOf(budget, 'run')}; Ctrl-C or --no-shrink skips this\n`,

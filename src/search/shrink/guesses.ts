@@ -1,11 +1,11 @@
 // Shrinking passes that guess a failure's cause. One run of a real application can take a minute, so the first attempts
 // must remove nearly everything at once.
-import type { Plan } from '../../definition/plan.ts';
+import { hasTriggers, type Plan } from '../../definition/plan.ts';
 import { isSweep } from '../../nemesis/faults/catalogue.ts';
 import type { PlannedOperation } from '../../workloads/planned-operation.ts';
 import { invocationMicros, isAmong, keepOperations } from './operations.ts';
 import { withNamedStrikes } from './sweeps.ts';
-import { type Best, type Pass, type Proposal, tryEach } from './pass.ts';
+import { type Best, type Pass, tryEach, tryUntilFailing } from './pass.ts';
 import { secondAfter } from './time.ts';
 
 /** Operations and faults this close to a cited entry may have affected it. */
@@ -22,13 +22,9 @@ const MAX_SIMULTANEOUS = 5;
 /** Tries the cited operations alone, and then with more and more of their surroundings, until one plan fails. */
 export const guessCause: Pass = {
   name: 'everything but the likely cause',
-  begin: (best) =>
-    guessesOf(best)
-      .filter((guess) => countParts(guess) < countParts(withNamedStrikes(best)))
-      .reduceRight<Proposal | undefined>(
-        (next, candidate) => ({ candidate, onSuccess: () => undefined, onFailure: () => next }),
-        undefined,
-      ),
+  begin: tryUntilFailing((best) =>
+    guessesOf(best).filter((guess) => countParts(guess) < countParts(withNamedStrikes(best))),
+  ),
 };
 
 /**
@@ -120,7 +116,10 @@ function guessesOf(best: Best): readonly Plan[] {
     };
     return overlaps(atMicros, atMicros, NEAR_OPERATION_MICROS) ? [moved] : [];
   });
+  const hasOperations = ({ operations }: Plan): boolean => operations.length > 0;
   const earlier = named.filter(({ atMicros }) => atMicros <= lastMicros + NEAR_FAULT_MICROS);
+  // Without the other operations, the events that faults wait for would be other events.
+  if (hasTriggers(plan)) return [guess(isCited, []), guess(isNear, [])].filter(hasOperations);
   return [
     guess(isCited, []),
     guess(isNear, []),
@@ -128,5 +127,5 @@ function guessesOf(best: Best): readonly Plan[] {
     guess(isNear, near),
     guess(isEarlier, []),
     guess(isEarlier, earlier),
-  ].filter(({ operations }) => operations.length > 0);
+  ].filter(hasOperations);
 }

@@ -12,6 +12,20 @@ export const dropOperations: Pass = {
   }),
 };
 
+/** Drops all operations of some kinds at once, which keeps a threshold that only the other kinds count towards. */
+export const dropKindsOfOperations: Pass = {
+  name: 'kinds of operations',
+  begin: dropInChunks<string>({
+    itemsOf: ({ plan }) => [...new Set(plan.operations.map(kindOfOperation))],
+    without: (best, dropped) => keepOperations(best, (operation) => !dropped.has(kindOfOperation(operation))),
+  }),
+};
+
+/** A final read serves another purpose than a read during the faults. */
+export function kindOfOperation({ f, phase }: PlannedOperation): string {
+  return `${f} ${phase}`;
+}
+
 /**
  * Drops whole categories of operations at once: those that are not in the witness, were never invoked, came after the
  * witness, or are of a kind that the witness doesn't use.

@@ -1,5 +1,5 @@
-import type { Plan } from '../../definition/plan.ts';
-import { capabilitiesOf } from '../../definition/systems/look-up.ts';
+import { hasTriggers, type Plan } from '../../definition/plan.ts';
+import { capabilitiesOf, isExact } from '../../definition/systems/look-up.ts';
 import type { System } from '../../definition/systems/system.ts';
 import {
   dropAllFaults,
@@ -11,11 +11,19 @@ import {
   shortenFaults,
   weakenFaults,
 } from './faults.ts';
-import { dropDelaying, dropShiftingFaults, hasOnlyCause } from './guesses.ts';
+import { dropDelaying, dropShiftingFaults, guessCause, hasOnlyCause } from './guesses.ts';
+import { guessFirstLoss, guessLoneFault } from './lone-faults.ts';
 import { dropIdleClients, dropServers } from './nodes.ts';
-import { dropClients, dropOperations, dropSteps, dropUnneeded, numberValues } from './operations.ts';
+import {
+  dropClients,
+  dropKindsOfOperations,
+  dropOperations,
+  dropSteps,
+  dropUnneeded,
+  numberValues,
+} from './operations.ts';
 import { type Best, type Pass, tryEach } from './pass.ts';
-import { dropMissedEvents, dropRounds } from './strikes.ts';
+import { ambushAgain, dropMissedEvents, dropRounds } from './strikes.ts';
 import { SWEEP_PASSES } from './sweeps.ts';
 import {
   dropBeginning,
@@ -36,7 +44,7 @@ export const MAX_SMALL_OPERATIONS = 12;
 const MAX_FEW_FAULTS = 8;
 
 /** Comes before the bisections, which would use up the budget of a search without showing which kinds matter. */
-const dropKindsOfMany: Pass = onlyIf(({ plan }) => plan.faults.length > MAX_FEW_FAULTS, dropKinds);
+const dropKindsOfMany = onlyIf(({ plan }) => plan.faults.length > MAX_FEW_FAULTS, dropKinds);
 
 /** Whether a case is large enough to justify a bisection or a detour. */
 export function isLarge({ faults, operations }: Plan): boolean {
@@ -54,82 +62,64 @@ export const detourPasses = ({ topology }: Plan, system: System): readonly Pass[
   dropOperations,
   dropFaults,
   fixFaults,
-  mergeIfAllowed(system),
+  ...mergeIfAllowed(system),
 ];
 
-/**
- * The passes for runs that don't replay exactly. They only remove things, since each attempt takes real time and timing
- * tweaks wouldn't be reproducible.
- */
-export const REMOVING_PASSES: readonly Pass[] = [
-  dropKindsOfMany,
-  dropFaults,
-  dropUnneeded,
-  dropClients,
-  dropOperations,
-];
+/** The passes of a search. Each list is in the order of what its passes usually gain for each run. */
+export interface Passes {
+  /** They run once, and try to remove nearly everything at a stroke. */
+  readonly opening: readonly Pass[];
+  /** They are repeated until none succeeds. */
+  readonly repeated: readonly Pass[];
+}
 
-/**
- * Services and real servers are expensive to simulate even when idle, so shorten the run first to speed up the later
- * passes.
- */
-const SERVICE_PASSES: readonly Pass[] = [
-  dropShiftingFaults,
-  dropKindsOfMany,
-  dropLatest,
-  healEarlier,
-  dropEarliest,
-  dropFaults,
-  dropBeginning,
-  dropOperations,
-  dropDelaying,
-  healEarlier,
-];
-
-/** The passes for plans whose faults begin at events. Times mean little there, so none of them moves a fault. */
-export const strikePasses = ({ topology }: Plan, system: System, onlyRemoves: boolean): readonly Pass[] => [
-  dropLatest,
-  dropMissedEvents,
-  dropKinds,
-  dropUnneeded,
-  dropClients,
-  dropFaults,
-  dropOperations,
-  dropRounds,
-  ...(onlyRemoves
-    ? []
-    : [
-        onlyIf(({ plan }) => plan.faults.length <= 2 * MAX_FEW_FAULTS, dropFaultPairs),
-        dropExaggerations(system),
-        dropIdleClients,
-        dropServers(topology),
-        dropSteps,
-        weakenFaults,
-        shortenFaults,
-        numberValues,
-      ]),
-];
-
-/** See `ShrinkOptions.onlyRemoves`. */
-export function quickPasses({ durationMicros }: Plan, system: System): readonly Pass[] {
-  if (durationMicros === undefined)
-    return [
-      dropAllFaults,
-      dropPriorities,
-      dropUnneeded,
-      dropFaults,
-      dropClients,
-      dropOperations,
-      dropExaggerations(system),
-    ];
-  return [
-    dropShiftingFaults,
-    dropKindsOfMany,
-    ...[dropLatest, healEarlier, dropEarliest].map((pass) => onlyIf(({ plan }) => isLarge(plan), pass)),
+/** @param onlyRemoves see `ShrinkOptions.onlyRemoves` */
+export function passesFor(system: System, original: Plan, onlyRemoves: boolean): Passes {
+  // Such runs take real time, and a change of their timing wouldn't be reproducible.
+  if (!isExact(system))
+    return { opening: [], repeated: [...dropKindsOfMany, dropFaults, dropUnneeded, dropClients, dropOperations] };
+  const { isSlow, needsConsecutiveServers } = capabilitiesOf(system);
+  // Services and real servers are expensive to simulate even when idle, so a shorter run speeds up the later passes.
+  const hasDuration = ({ plan }: Best): boolean => plan.durationMicros !== undefined;
+  const isLong = (best: Best): boolean => hasDuration(best) && isLarge(best.plan);
+  const waitsForEvents = ({ plan }: Best): boolean => hasTriggers(plan);
+  const isTimed = (best: Best): boolean => !waitsForEvents(best);
+  const removals = [
+    ...onlyIf(waitsForEvents, dropLatest, dropMissedEvents, ambushAgain(system)),
+    ...onlyIf(hasDuration, dropShiftingFaults),
+    dropPriorities,
+    ...dropKindsOfMany,
+    ...onlyIf(() => !isSlow, dropUnneeded),
+    ...onlyIf(isLong, dropLatest, healEarlier),
+    ...onlyIf((best) => isLong(best) && isTimed(best), dropEarliest),
     dropFaults,
-    onlyIf((best) => !(capabilitiesOf(system).isSlow && hasOnlyCause(best)), dropOperations),
-    dropDelaying,
+    guessLoneFault(system),
+    ...onlyIf(({ plan }) => !isSlow && plan.operations.length > MAX_SMALL_OPERATIONS, dropKindsOfOperations),
+    ...onlyIf(() => !isSlow, dropClients),
+    ...onlyIf((best) => !(isSlow && onlyRemoves && hasOnlyCause(best)), dropOperations),
+    ...onlyIf(hasDuration, dropDelaying),
+    ...onlyIf(waitsForEvents, dropRounds),
+    dropExaggerations(system),
   ];
+  const simplifications = [
+    ...SWEEP_PASSES,
+    ...onlyIf((best) => hasDuration(best) && isTimed(best), dropBeginning, healEarlier),
+    ...onlyIf(isTimed, fixFaults, ...mergeIfAllowed(system)),
+    ...onlyIf(({ plan }) => plan.faults.length <= 2 * MAX_FEW_FAULTS, dropFaultPairs),
+    ...onlyIf(isTimed, steadyLatency),
+    dropIdleClients,
+    dropServers(original.topology, needsConsecutiveServers),
+    dropSteps,
+    weakenFaults,
+    shortenFaults,
+    ...onlyIf(isTimed, narrowTime),
+    numberValues,
+    ...onlyIf(isTimed, roundTimes),
+  ];
+  return {
+    opening: [...onlyIf(hasDuration, guessCause), guessFirstLoss(system), ...SWEEP_PASSES, dropAllFaults],
+    repeated: onlyRemoves ? removals : [...removals, ...simplifications],
+  };
 }
 
 function dropExaggerations({ original }: System): Pass {
@@ -143,31 +133,10 @@ function dropExaggerations({ original }: System): Pass {
 /**
  * Merges faults only if the system allows overlapping faults, since a merged fault hits both sets of targets at once.
  */
-function mergeIfAllowed({ faultLimits }: System): Pass {
-  return onlyIf(() => faultLimits?.overlap !== false, mergeFaults);
+function mergeIfAllowed({ faultLimits }: System): readonly Pass[] {
+  return faultLimits?.overlap === false ? [] : [mergeFaults];
 }
 
-function onlyIf(applies: (best: Best) => boolean, { name, begin }: Pass): Pass {
-  return { name, begin: (best) => (applies(best) ? begin(best) : undefined) };
+function onlyIf(applies: (best: Best) => boolean, ...passes: readonly Pass[]): readonly Pass[] {
+  return passes.map((pass) => ({ ...pass, begin: (best) => (applies(best) ? pass.begin(best) : undefined) }));
 }
-
-/** All passes, the most effective first. They are repeated until none succeeds. */
-export const allPasses = ({ topology, durationMicros }: Plan, system: System): readonly Pass[] => [
-  ...SWEEP_PASSES,
-  dropPriorities,
-  dropUnneeded,
-  ...(durationMicros === undefined ? [dropFaults, dropClients, dropOperations] : SERVICE_PASSES),
-  fixFaults,
-  mergeIfAllowed(system),
-  dropFaultPairs,
-  dropExaggerations(system),
-  steadyLatency,
-  dropIdleClients,
-  dropServers(topology, capabilitiesOf(system).needsConsecutiveServers),
-  dropSteps,
-  weakenFaults,
-  shortenFaults,
-  narrowTime,
-  numberValues,
-  roundTimes,
-];

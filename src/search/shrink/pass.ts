@@ -51,6 +51,15 @@ export function dropInChunks<Item>(droppable: Droppable<Item>): Pass['begin'] {
   };
 }
 
+/** Tries guesses one by one, until one of them fails. */
+export function tryUntilFailing(guessesOf: (best: Best) => readonly Plan[]): Pass['begin'] {
+  return (best) =>
+    guessesOf(best).reduceRight<Proposal | undefined>(
+      (next, candidate) => ({ candidate, onSuccess: () => undefined, onFailure: () => next }),
+      undefined,
+    );
+}
+
 /** Tries simpler plans one by one. After a success, continues at the same index of the new plan's list. */
 export function tryEach(simplerThan: (best: Best) => readonly Plan[]): Pass['begin'] {
   const at = (plans: readonly Plan[], i: number): Proposal | undefined => {

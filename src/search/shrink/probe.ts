@@ -6,7 +6,7 @@ import { isUnfinished, type Plan } from '../../definition/plan.ts';
 import type { Run } from '../../definition/run.ts';
 import { capabilitiesOf } from '../../definition/systems/look-up.ts';
 import type { System } from '../../definition/systems/system.ts';
-import { type LostChanges, lostChangesOf } from '../../history/lost-changes.ts';
+import { lostChangesOf, type RecordedLoss } from '../../history/lost-changes.ts';
 import { indexWrites, scalarsOf } from '../../history/mentions.ts';
 import { ELECTED } from '../../history/observations.ts';
 import { type ObservedFault, observedFaultsIn } from '../../history/observed-faults.ts';
@@ -103,7 +103,7 @@ export interface ShrinkFacts extends Pick<Run, 'isSimulated' | 'digest'> {
   /** The intervals of the witness's entries before the final phase, in microseconds. */
   readonly citedSpans: readonly (readonly [start: number, end: number])[];
   readonly observedFaults: readonly ObservedFault[];
-  readonly lostChanges: readonly LostChanges[];
+  readonly lostChanges: readonly RecordedLoss[];
 }
 
 /** Extracts the `ShrinkFacts` for an anomaly from a failing run. */

@@ -1,4 +1,5 @@
 import type { Plan } from '../../definition/plan.ts';
+import { asOccurred } from '../../nemesis/fault-model.ts';
 import type { Fault } from '../../nemesis/faults/catalogue.ts';
 import type { PriorityPlan } from '../../simulation/link-priorities.ts';
 import { MICROS_PER_SECOND } from '../../support/units.ts';
@@ -60,8 +61,9 @@ export const dropBeginning: Pass = {
  */
 export const healEarlier: Pass = {
   name: 'duration',
-  begin: tryEach(({ plan, timing }) => {
-    const faults = Math.max(0, ...plan.faults.map(({ atMicros, durationMicros }) => atMicros + durationMicros));
+  begin: tryEach(({ plan, timing, observedFaults }) => {
+    const occurred = asOccurred(plan.faults, observedFaults);
+    const faults = Math.max(0, ...occurred.map(({ atMicros, durationMicros }) => atMicros + durationMicros));
     const operations = plan.operations.reduce(
       (last, { id, phase }) => (phase === 'chaos' ? Math.max(last, timing.get(id)?.startMicros ?? 0) : last),
       faults,

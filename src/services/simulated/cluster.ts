@@ -42,6 +42,7 @@ export interface ClusterOptions {
   readonly logs?: ReadonlyMap<string, LogWatcher>;
   /** Maps lower-case aliases to the hosts that fake those external services. */
   readonly aliases?: ReadonlyMap<string, string>;
+  readonly nameBinary?: TcpStack['nameBinary'];
   /** Receives server-to-server traffic. It runs in kernel events that belong to no host and drain no promise jobs. */
   readonly calls?: CallLayer | undefined;
   /**
@@ -269,6 +270,7 @@ export class SimulatedCluster {
     const { kernel, recorder } = this.#simulation;
     const { onOutput, isInterrupted = false, calls, recordsCalls } = this.#options;
     const to = node.name;
+    tcp.nameBinary = this.#options.nameBinary;
     tcp.tapFor = (from) => (calls?.covers(from, to) ? (transport) => calls.open({ from, to }, transport) : undefined);
     const chassis = {
       kernel,

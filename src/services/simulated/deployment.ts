@@ -133,6 +133,7 @@ export class Deployment {
       isInterrupted: interrupt,
       skipsSources,
       aliases: aliasesOf(test),
+      nameBinary: test.nameFrame,
       ...(calls && { calls, recordsCalls: isAtomic(test) }),
       onOutput(node, stream, lines) {
         for (const text of lines.match(/.+/g) ?? []) output.add(node, text, stream, simulation.kernel.nowMicros);

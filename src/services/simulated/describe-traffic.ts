@@ -1,11 +1,15 @@
-import { clipped } from '../../history/text/plain-text.ts';
+import { clipped, countOf } from '../../history/text/plain-text.ts';
 import type { Datagram } from '../../simulation/operating-system.ts';
 import type { TracedCall, TracedMessage } from '../../simulation/trace.ts';
+import { describeBytes } from '../definition/calls/abbreviate.ts';
 import type { ParsedRequest, Protocol } from '../definition/calls/protocol.ts';
 import { lineOf } from '../definition/calls/source-line.ts';
 import { Transcript } from '../definition/calls/transcript.ts';
+import { type NameBinary, type WebSocketMessage, WebSocketReader } from '../hosts/tcp/web-socket.ts';
 
 const MAX_CHARACTERS = 300;
+/** The first bytes of a binary message usually say what kind it is. */
+const SHOWN_BYTES = 2;
 
 const CONTROL_SEGMENTS = { syn: 'connect', 'syn-ack': 'accept', fin: 'close' } as const;
 
@@ -16,7 +20,6 @@ const MAX_UNANSWERED_MICROS = 5_000_000;
  * A traced message with its decoded content. For a reply, `answers` lists the calls that it fully or partly answers.
  */
 export interface DecodedMessage extends TracedMessage {
-  readonly connection?: string | undefined;
   readonly answers?: readonly TracedCall[];
 }
 
@@ -45,7 +48,8 @@ interface Service {
 }
 
 /**
- * Replaces the bytes in the segments and datagrams of a trace by readable text. Segments without data get kinds of their own.
+ * Replaces the bytes in the segments and datagrams of a trace by readable text. Segments without data get kinds of their own,
+ * and each message of a WebSocket is a message of the trace.
  *
  * @param protocolOf the protocol of connections to a host
  * @param directory the folder to which source locations are made relative
@@ -56,8 +60,10 @@ export function describeTraffic(
   protocolOf: (server: string) => Protocol,
   directory: string,
   isCommand: (host: string) => boolean = () => false,
+  nameBinary?: NameBinary,
 ): readonly TracedMessage[] {
   const transcripts = new Map<string, Transcript>();
+  const webSockets = new Map<string, WebSocketReader>();
   /** The description of each segment so far. */
   const texts = new Map<string, string>();
   /** The calls without a reply, by connection. */
@@ -65,23 +71,29 @@ export function describeTraffic(
   const answered = new Set<TracedCall>();
   /** The id of the message that completed each request. */
   const requests = new Map<TracedCall | undefined, number | undefined>();
-  const joined = joinSplitWrites(messages);
-  const described = joined.map(({ segment, datagram, ...message }): DecodedMessage => {
-    if (datagram !== undefined) return { ...message, ...describeDatagram(datagram, directory) };
-    if (segment === undefined) return message;
-    if (segment.kind === 'rst') return { ...message, kind: 'reset' };
-    if (segment.kind !== 'data') return { ...message, kind: CONTROL_SEGMENTS[segment.kind] };
+  const described = joinSplitWrites(messages).flatMap(({ segment, datagram, ...bare }): readonly DecodedMessage[] => {
+    if (datagram !== undefined) return [{ ...bare, ...describeDatagram(datagram, directory) }];
+    if (segment === undefined) return [bare];
     const { connection, isFromServer, sequence, data, source, lostBytes } = segment;
+    const message = { ...bare, connection, ...(source !== undefined && { source: lineOf(source, directory) }) };
+    if (segment.kind === 'rst') return [{ ...message, kind: 'reset' }];
+    if (segment.kind !== 'data') return [{ ...message, kind: CONTROL_SEGMENTS[segment.kind] }];
     const key = `${connection} ${isFromServer} ${sequence}`;
+    const earlier = texts.get(key);
+    if (earlier !== undefined) return [{ ...message, kind: 'retransmission', text: earlier }];
+    const webSocket = webSockets.getOrInsertComputed(`${connection} ${isFromServer}`, () => new WebSocketReader());
+    const { plain, messages: completed } = webSocket.read(data);
+    const frames = completed.map((frame) => ({ ...message, ...describeFrame(frame, nameBinary) }));
+    if (plain === '') {
+      texts.set(key, frames.map(({ text }) => text).join('; ') || `(${data.length} bytes)`);
+      return frames;
+    }
     const server = isFromServer ? message.from : message.to;
     if (!transcripts.has(connection)) transcripts.set(connection, new Transcript(protocolOf(server)));
     const transcript = transcripts.get(connection)!;
-    const earlier = texts.get(key);
     const known = transcript.requests.length;
     const waiting = pending.get(connection) ?? [];
-    const text =
-      earlier ?? clipped(transcript.read(Buffer.from(data, 'latin1'), isFromServer).join('; '), MAX_CHARACTERS);
-    texts.set(key, text);
+    const text = clipped(transcript.read(Buffer.from(plain, 'latin1'), isFromServer).join('; '), MAX_CHARACTERS);
     const calls = transcript.requests.slice(known);
     for (const call of calls) requests.set(call, message.id);
     pending.set(
@@ -90,30 +102,38 @@ export function describeTraffic(
     );
     for (const call of waiting) if (call.reply !== undefined) answered.add(call);
     const remark = lostBytes && `(broken off after ${data.length} of ${data.length + lostBytes} bytes)`;
-    return {
+    const decoded = {
       ...message,
-      kind: earlier !== undefined ? 'retransmission' : isFromServer ? 'response' : 'request',
+      kind: isFromServer ? 'response' : 'request',
       text: remark ? `${text} ${remark}`.trim() : text || `(${data.length} bytes)`,
-      ...(source !== undefined && { source: lineOf(source, directory) }),
       ...(calls.length > 0 && { calls }),
       ...(isFromServer && { replyTo: requests.get(waiting[0]) }),
-      ...(isFromServer &&
-        earlier === undefined && { answers: waiting.filter((call, i) => i === 0 || answered.has(call)) }),
+      ...(isFromServer && { answers: waiting.filter((call, i) => i === 0 || answered.has(call)) }),
     };
+    texts.set(key, [decoded, ...frames].map((one) => one.text).join('; '));
+    return [decoded, ...frames];
   });
-  const plain = ({ text, kind, reads, writes, reply }: TracedCall): TracedCall => ({
+  const asData = ({ text, kind, reads, writes, reply }: TracedCall): TracedCall => ({
     text,
     kind,
     reads,
     writes,
     reply,
   });
-  const exchanges = described.map((message, i) => ({ ...message, connection: joined[i]!.segment?.connection }));
-  return attributeMessages(exchanges, isCommand).map((message) => {
+  return attributeMessages(described, isCommand).map((message) => {
     // Don't attribute opening or closing a connection to any operation, since pooled connections are shared.
     if (Object.values<string>(CONTROL_SEGMENTS).includes(message.kind)) return { ...message, operation: -1 };
-    return message.calls === undefined ? message : { ...message, calls: message.calls.map(plain) };
+    return message.calls === undefined ? message : { ...message, calls: message.calls.map(asData) };
   });
+}
+
+function describeFrame({ type, payload }: WebSocketMessage, nameBinary?: NameBinary): { kind: string; text: string } {
+  if (type === 'text') return { kind: 'frame', text: clipped(describeBytes(payload), MAX_CHARACTERS) };
+  if (type === 'close') return { kind: 'frame', text: 'close frame' };
+  if (type !== 'binary') return { kind: 'keep-alive', text: type };
+  const start = [...payload.subarray(0, SHOWN_BYTES)].map((byte) => byte.toString(16).padStart(2, '0'));
+  const name = nameBinary?.(payload) ?? `binary frame ${start.join(' ')}${payload.length > SHOWN_BYTES ? '…' : ''}`;
+  return { kind: 'frame', text: `${name} (${countOf(payload.length, 'byte')})` };
 }
 
 function describeDatagram({ kind, from, to, data, source }: Datagram, directory: string): Partial<TracedMessage> {
@@ -213,7 +233,7 @@ export function attributeMessages(
     }
     return chain;
   });
-  return messages.map(({ answers: _, connection: __, ...message }, i) => {
+  return messages.map(({ answers: _, ...message }, i) => {
     const { operation, isGuessed } = chains[i]!;
     return { ...message, operation, ...(isGuessed && operation >= 0 && { isGuessed }) };
   });

@@ -236,6 +236,6 @@ export class PreparedTest {
     const shown = messages.filter(({ from, to }) => ![from, to].includes(HOOK_HOST) && !(from === to && hasFront(to)));
     const commands = commandRolesOf(test);
     const isCommand = (host: string): boolean => commands.includes(roles.get(host) ?? '');
-    return describeTraffic(shown, protocolOf, dirname(test.file), isCommand);
+    return describeTraffic(shown, protocolOf, dirname(test.file), isCommand, test.nameFrame);
   }
 }

@@ -78,6 +78,7 @@ const SERVICE_OPTIONS = {
   client: is.anything,
   replicas: is.anything,
   singleRequests: is.boolean,
+  nameFrame: is.function,
   cap: is.oneOf(['CP', 'AP']),
   capRoles: is.fields({ replicas: is.string, entry: is.string }),
   failoverMillis: is.positiveInteger,
@@ -308,6 +309,7 @@ const NOT_IN_PROTOCOL: Readonly<Record<string, string>> = {
   'live.machines': 'a program talks on its standard streams, so it runs on this machine',
   'live.paceMillis': 'use "maelstrom.rate"',
   'live.proxies': 'a program has no connections',
+  nameFrame: 'a program has no connections',
   unconfined: 'a program has no connections',
 };
 

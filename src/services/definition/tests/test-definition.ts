@@ -145,6 +145,15 @@ export interface TestDefinition<
    */
   readonly singleRequests?: boolean;
   /**
+   * Names the kind of a binary WebSocket message, or returns undefined. In simulation, faults can then aim at each kind,
+   * and diagrams show it. A text message is named by its JSON `type`.
+   *
+   * ```ts
+   * nameFrame: (bytes) => ['sync step 1', 'sync step 2', 'update'][bytes[0]!],
+   * ```
+   */
+  readonly nameFrame?: (bytes: Buffer) => string | undefined;
+  /**
    * Invariants, models and other guarantees to check beside the workload's. Write it as a function to give them the types
    * that the client functions return:
    *

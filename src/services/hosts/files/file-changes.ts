@@ -27,6 +27,8 @@ export interface UnsyncedWrite extends ContentChange {
   /** The change's sequence number on its disk. If a sync splits a write, all parts keep this number. */
   readonly order: number;
   readonly micros: number;
+  /** The path that the file had at the time. */
+  readonly path?: string;
   /** Set if a sync has made the file's size durable, but not this data. Undoing the write must not shrink the file. */
   readonly isSizeSaved?: true;
   /** Set if a sync has tried to write this data, and failed. */

@@ -1,4 +1,4 @@
-import { LOST_CHANGES, type LostChanges } from '../../../history/lost-changes.ts';
+import type { LostChanges } from '../../../history/lost-changes.ts';
 import { countOf } from '../../../history/text/plain-text.ts';
 import type { Disk } from '../../../simulation/disk.ts';
 import {
@@ -45,6 +45,8 @@ export abstract class PageCache implements DiskFiles {
   logPaths: readonly string[] = [];
   sparedName: string | undefined = undefined;
   protected readonly disk: Disk;
+  /** Returns the line of the user's code that makes the current change. Only traced runs call it. */
+  findSource: (() => string | undefined) | undefined = undefined;
   readonly #host: Host;
   readonly #folders: readonly string[];
   readonly #writes = new Map<DiskFile, UnsyncedWrites>();
@@ -189,7 +191,7 @@ export abstract class PageCache implements DiskFiles {
 
   protected recordContents(file: DiskFile, change: ContentChange): void {
     if (!this.#writes.has(file)) this.#writes.set(file, new UnsyncedWrites(file));
-    this.#writes.get(file)!.add({ ...change, ...this.#stamp() });
+    this.#writes.get(file)!.add({ ...change, ...this.#stamp(), path: file.path });
     // Don't announce mapped writes, because we only learn of them after the fact.
     if (change.kind !== 'mapped write')
       this.#announce(change.kind, file.path, () => `${this.#shown(file.path)}: ${describeContents(change)}`);
@@ -227,9 +229,9 @@ export abstract class PageCache implements DiskFiles {
 
   /** Notifies the trace and the waiting faults. */
   #announce(verb: string, path: string, describe?: () => string): void {
-    const kind = `${verb} ${kindOfFile(path)}`;
+    const kind = eventOf(verb, path);
     if (describe !== undefined) {
-      this.#host.annotate('file', () => ({ text: describe() }));
+      this.#host.annotate('file', () => ({ text: describe(), source: this.findSource?.() }));
       this.disk.onFileEvent?.(kind);
     }
     this.disk.countWrite(kind);
@@ -290,7 +292,7 @@ export abstract class PageCache implements DiskFiles {
   #reportWrites(file: DiskFile, fates: readonly Fate[]): void {
     const lost = fates.filter(({ outcome }) => outcome !== 'kept');
     if (lost.length === 0) return;
-    const { kind, order, micros, from, to, hasFailed } = lost[0]!.change;
+    const { kind, order, micros, from, to, hasFailed, path = file.path } = lost[0]!.change;
     const later = fates.find(({ change, outcome }) => change.order > order && outcome === 'kept');
     const naming = this.#namings.get(file);
     const survivor =
@@ -298,6 +300,7 @@ export abstract class PageCache implements DiskFiles {
     const covers = (sync: Sync): boolean => sync.files.includes(file) && sync.from <= from && sync.to >= to;
     this.#report(
       file,
+      eventOf(kind, path),
       lost.map(({ change, outcome }) => describeContents(change) + (outcome === 'lost' ? '' : ` (${outcome})`)),
       {
         id: this.#idOf(file),
@@ -328,6 +331,7 @@ export abstract class PageCache implements DiskFiles {
       );
       this.#report(
         folder,
+        eventOf(verbOf(own[0]!), pathOf(entriesOf(own[0]!)[0]!)),
         own.map((change) => this.#describeName(change)),
         {
           id: ids[i]!,
@@ -349,6 +353,7 @@ export abstract class PageCache implements DiskFiles {
 
   #report(
     { path }: DiskFile,
+    event: string,
     changes: readonly string[],
     cause: Omit<LostChanges, 'path' | 'changes' | 'count'>,
   ): void {
@@ -358,7 +363,7 @@ export abstract class PageCache implements DiskFiles {
       count: changes.length,
       ...cause,
     };
-    this.#host.observe(LOST_CHANGES, lost);
+    this.disk.onLoss?.(lost, event);
   }
 
   #describeName(change: NameChange): string {
@@ -384,4 +389,9 @@ function describeContents({ kind, from, to }: ContentChange): string {
   return kind === 'resize'
     ? `resize to ${countOf(from, 'byte')}`
     : `${kind} of ${countOf(to - from, 'byte')} at ${from}`;
+}
+
+/** The kind of a change as an event that faults can wait for, such as `write wal.log`. */
+function eventOf(verb: string, path: string): string {
+  return `${verb} ${kindOfFile(path)}`;
 }

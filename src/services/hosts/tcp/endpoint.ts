@@ -8,6 +8,7 @@ import type {
 } from '../../definition/nodes/node-implementation.ts';
 import { DEFAULT_OPTIONS, type TcpOptions } from './options.ts';
 import { EndpointTimers, type ProbeAnswer, RETRANSMIT_MICROS } from './timers.ts';
+import { WebSocketReader } from './web-socket.ts';
 
 /** How long a window update takes to reach the sender. */
 const WINDOW_UPDATE_MICROS = 100;
@@ -20,6 +21,8 @@ export interface EndpointOwner {
   send(to: string, segment: Segment): void;
   /** Makes a write an event. Returns whether a fault has taken it. */
   announce(endpoint: Endpoint, data: string, transit: Transit): boolean;
+  /** Records in the trace that an open connection has ended at this end, with the error that the program gets. */
+  noteAbort(endpoint: Endpoint, code: ConnectionErrorCode | undefined): void;
   /** Whether a fault drops a reply that is sent to this host now, or breaks it off. */
   hitsReply(to: string, share: 'lossPerMillion' | 'breakPerMillion'): boolean;
   /** Returns a source of random integers below a bound, keyed by the current event. */
@@ -76,6 +79,8 @@ export class Endpoint implements TcpConnection {
   answeredWrites = 0;
   /** On the side that connected: the kind of its latest write, after which the replies are named. */
   requestKind: string | undefined = undefined;
+  /** Reads what this end sends. */
+  readonly webSocket: WebSocketReader = new WebSocketReader();
   /** A write that a fault holds back. Everything after it waits in the send buffer. */
   #held: string | undefined = undefined;
   readonly #transit: Transit = { transport: 'stream', deliver: () => this.#releaseHeld(), lose: () => this.#break() };
@@ -200,6 +205,7 @@ export class Endpoint implements TcpConnection {
   /** Forgets the connection without a message to the peer. The program is notified if a code is given. */
   abort(code?: ConnectionErrorCode): void {
     if (this.isAborted) return;
+    if (this.isReceiving && this.received > 0) this.#owner.noteAbort(this, code);
     this.isAborted = true;
     this.#timers.stop();
     if (code !== undefined) this.#fail(code);

@@ -1,5 +1,6 @@
-// Names what a program sends, so that faults can tell the steps of its protocol apart. Nothing is framed: all that one
-// event writes to a connection counts as one message.
+// Names what a program sends, so that faults can tell the steps of its protocol apart. All that one event writes to a
+// connection counts as one message.
+import type { NameBinary, WebSocketMessage } from './web-socket.ts';
 
 const REQUEST_LINE = /^([A-Z]{3,7}) ([^\s?]+)\S* HTTP\/1/;
 const TYPE = /"type": ?"([\w./-]{1,60})"/;
@@ -19,4 +20,10 @@ export function kindOfRequest(data: string, port: number): string {
 export function kindOfReply(data: string, request: string): string {
   const type = data.startsWith('HTTP/1') ? undefined : TYPE.exec(data.slice(0, MAX_SCANNED))?.[1];
   return type ?? `reply to ${request}`;
+}
+
+/** The `type` in JSON, the test's name for binary data, or else the type of the frame. */
+export function kindOfFrame({ type, payload }: WebSocketMessage, nameBinary: NameBinary | undefined): string {
+  const inJson = TYPE.exec(payload.toString('latin1', 0, MAX_SCANNED))?.[1];
+  return (type === 'binary' ? nameBinary?.(payload) : undefined) ?? inJson ?? `${type} frame`;
 }

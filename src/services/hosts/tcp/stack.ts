@@ -18,11 +18,12 @@ import {
   resolveHost,
 } from './addresses.ts';
 import { Endpoint, type EndpointAddress, type EndpointHandler, type EndpointOwner } from './endpoint.ts';
-import { kindOfReply, kindOfRequest } from './message-kinds.ts';
+import { kindOfFrame, kindOfReply, kindOfRequest } from './message-kinds.ts';
 import { type PortBinding, PortTable, receives } from './port-table.ts';
 import { type Tap, TappedEndpoint } from './tapped-endpoint.ts';
 import type { ProbeAnswer } from './timers.ts';
 import { Udp } from './udp.ts';
+import type { NameBinary } from './web-socket.ts';
 
 const DNS_PORT = 53;
 const HTTP_PORT = 80;
@@ -62,6 +63,7 @@ export class TcpStack implements EndpointOwner {
   onSend: ((to: string, packet: Packet) => void) | undefined = undefined;
   /** Returns the call layer's tap for a connection from a host, if the connection should have one. */
   tapFor: (peer: string) => Tap | undefined = () => undefined;
+  nameBinary: NameBinary | undefined = undefined;
   readonly address: string;
   readonly listeners: PortTable<Listener>;
   readonly history: PortHistory;
@@ -264,11 +266,24 @@ export class TcpStack implements EndpointOwner {
   announce(endpoint: Endpoint, data: string, transit: Transit): boolean {
     const { network } = this.#simulation.kernel;
     const peer = this.#simulation.nodeNamed(endpoint.peer);
+    // The setup phase has no events, but may open a WebSocket.
+    const { plain, messages } = endpoint.webSocket.read(data);
     if (!network.hasEvents(this.#node, peer)) return false;
+    if (plain === '') {
+      const [first] = messages;
+      return (
+        first !== undefined && network.triggers!.sent(this.#node, peer, kindOfFrame(first, this.nameBinary), transit)
+      );
+    }
     const kind = endpoint.address.isServer
-      ? kindOfReply(data, this.#peerOf(endpoint)?.requestKind ?? `port ${endpoint.localPort}`)
-      : (endpoint.requestKind = kindOfRequest(data, endpoint.remotePort));
+      ? kindOfReply(plain, this.#peerOf(endpoint)?.requestKind ?? `port ${endpoint.localPort}`)
+      : (endpoint.requestKind = kindOfRequest(plain, endpoint.remotePort));
     return network.triggers!.sent(this.#node, peer, kind, transit);
+  }
+
+  noteAbort({ address: { connection, peer } }: Endpoint, code: string | undefined): void {
+    const { trace, nowMicros } = this.#simulation.kernel;
+    trace?.annotate(nowMicros, this.#node.name, 'aborted', 0, { connection, peer, code });
   }
 
   hitsReply(to: string, share: 'lossPerMillion' | 'breakPerMillion'): boolean {

@@ -2,9 +2,11 @@ import realFs from 'node:fs';
 import { basename, dirname, resolve, sep } from 'node:path';
 import { EPOCH_MICROS } from '../../../../../simulation/clock.ts';
 import { attempt } from '../../../../../support/attempt.ts';
+import { lineOf } from '../../../../definition/calls/source-line.ts';
 import { HOME } from '../../../../definition/nodes/node-implementation.ts';
 import { Directory, File, Inode, type InodeId, SymbolicLink } from '../../../files/inode.ts';
 import type { Volume, VolumeBase } from '../../../files/volume.ts';
+import { sources } from '../../process/call-stack.ts';
 import { currentProcess, type Hardware, type ProcessContext } from '../../process/context.ts';
 import { readRealFile } from '../../process/read-files.ts';
 import { findInode } from './lookup.ts';
@@ -43,6 +45,10 @@ export class Mount {
       nowMicros: () => this.#stamp(),
       base: realFiles(() => this.#machine.noteLimit('node-system-files')),
     });
+    this.files.findSource = () => {
+      const source = sources.current();
+      return source && lineOf(source, folder);
+    };
     const { logs } = machine;
     if (logs === undefined || logs.files.length === 0) return;
     this.files.logPaths = logs.files.map((name) => `${HOME}/${name}`);

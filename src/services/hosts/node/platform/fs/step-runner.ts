@@ -112,7 +112,8 @@ export class StepRunner {
   #perform(next: FileStep, done: Listener): void {
     if ('call' in next) {
       const context = new AsyncResource('SimulatedFileCall');
-      return this.#submit({ call: next.call, done: (outcome) => context.runInAsyncScope(done, undefined, outcome) });
+      const call = (): unknown => context.runInAsyncScope(next.call);
+      return this.#submit({ call, done: (outcome) => context.runInAsyncScope(done, undefined, outcome) });
     }
     if ('sleepMillis' in next)
       return void this.#process.after(1000 * next.sleepMillis, () => done({ value: undefined }));
