@@ -154,21 +154,16 @@ interface ShrinkReporter {
   stop(): void;
 }
 
-/** On a terminal, updates one line. In a log, writes a line for each successful pass. */
-export function reportShrinking(terminal: Terminal, system: System): ShrinkReporter {
-  let reportedSize = '';
-  let reportedPass = '';
+/** On a terminal, updates one line. In a log, writes a line after the first run and then every ten seconds. */
+export function reportShrinking(terminal: Terminal): ShrinkReporter {
+  let reportedAt = -Infinity;
   return {
     report: ({ plan, runs, pass }) => {
-      const size = describeSize(sizeOf(plan));
-      const line = `${count(runs, 'run')}: ${size}; simplifying ${pass}`;
-      if (terminal.isInteractive) {
-        terminal.err(`${CLEAR_LINE}${line}`);
-        return;
-      }
-      if ((pass === reportedPass || size === reportedSize) && runs % runsPerLine(system) !== 0) return;
+      const line = `${count(runs, 'run')}: ${describeSize(sizeOf(plan))}; simplifying ${pass}`;
+      if (terminal.isInteractive) return terminal.err(`${CLEAR_LINE}${line}`);
+      if (performance.now() - reportedAt < MILLIS_BETWEEN_LINES) return;
+      reportedAt = performance.now();
       terminal.err(`${line}\n`);
-      [reportedPass, reportedSize] = [pass, size];
     },
     stop: () => {
       if (terminal.isInteractive) terminal.err(CLEAR_LINE);

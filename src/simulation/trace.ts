@@ -269,4 +269,6 @@ export interface ActionObserver {
    * @param value plain data, such as the message
    */
   act(micros: number, node: string | undefined, text: string, value?: unknown): void;
+  /** Called when a method runs that a variant replaces, such as `Replica.merge`. */
+  runOverride?(name: string): void;
 }

@@ -15,6 +15,8 @@ export interface RunProcessOptions {
   readonly input?: string;
   /** Receives each line of its standard output, which is then not part of the result. */
   readonly onLine?: (line: string) => void;
+  /** Receives each line of its standard error, which stays part of the result. */
+  readonly onErrorLine?: ((line: string) => void) | undefined;
   /** Sends it SIGTERM. Its result is still awaited. */
   readonly signal?: AbortSignal | undefined;
 }
@@ -27,7 +29,7 @@ export interface RunProcessOptions {
 export function runProcess(
   program: string,
   args: readonly string[],
-  { environment, input, onLine, signal }: RunProcessOptions = {},
+  { environment, input, onLine, onErrorLine, signal }: RunProcessOptions = {},
 ): Promise<EndedProcess> {
   return new Promise((resolve, reject) => {
     const child = spawn(program, args, { env: { ...process.env, ...environment } });
@@ -36,6 +38,7 @@ export function runProcess(
     if (onLine) createInterface(child.stdout).on('line', onLine);
     else child.stdout.on('data', (chunk: Buffer) => out.push(chunk));
     child.stderr.on('data', (chunk: Buffer) => err.push(chunk));
+    if (onErrorLine) createInterface(child.stderr).on('line', onErrorLine);
     const stop = (): void => void child.kill();
     if (signal?.aborted === true) stop();
     signal?.addEventListener('abort', stop);

@@ -77,7 +77,11 @@ function watch(system: System, view: CaseView, sequence: StepSequence, { plan, d
     ...sequence,
     steps: sequence.steps.map((step) => {
       const { nanos, sentNanos = nanos, node, from = node, json, source } = step;
-      return { ...step, source: source ?? sources.lineOf(microsOf(sentNanos), from, json) };
+      const atReceiver = step.fate === 'lost' ? undefined : sources.overrideAt(microsOf(nanos), node);
+      // Whatever the sender ran belongs to the row of the message that it was handling, if there is one.
+      const atSender = step.trigger === undefined ? sources.overrideAt(microsOf(sentNanos), from) : undefined;
+      const changedCode = atReceiver ? `${node} runs ${atReceiver}` : atSender && `${from} runs ${atSender}`;
+      return { ...step, source: source ?? sources.lineOf(microsOf(sentNanos), from, json), changedCode };
     }),
     watched,
     // Checking a run redacts its secrets.

@@ -68,7 +68,7 @@ async function shrinkIfLarge(
   const signature = chooseFailure(opened, first, options.guarantee);
   const caseFile = shrunkFile(path);
   terminal.err(`shrinking the case first, to ${caseFile}\n`);
-  const reporter = reportShrinking(terminal, system);
+  const reporter = reportShrinking(terminal);
   const search = { signature, firstRun: first.run, caseFile, maxRuns: DEFAULT_BUDGET, signal: terminal.signal };
   const smallest = await shrinkCase(opened, { ...options, ...search, onProgress: reporter.report }).finally(
     reporter.stop,

@@ -6,12 +6,13 @@ import { canRerun, capabilitiesOf } from '../../definition/systems/look-up.ts';
 import { countOf, partOf } from '../../history/text/plain-text.ts';
 import { writeHistory } from '../../history/write.ts';
 import { caseCommand } from '../../report/command-line.ts';
+import { describeDeadServers } from '../../report/html/faults.ts';
 import { type FailureCase, isViolated } from '../../report/html/report-view.ts';
 import { writeReportPage } from '../../report/html/write-report.ts';
 import type { ResultEntry } from '../../report/reporters/json.ts';
 import { describeFailure } from '../../report/reporters/text/failure-text.ts';
 import { caseName, nameSetting, replayCommand } from '../../report/reporters/text/reproduce.ts';
-import { formatScore, notesOf } from '../../report/reporters/text/scorecard.ts';
+import { formatScore, noteLines, notesOf } from '../../report/reporters/text/scorecard.ts';
 import { paintVerdict } from '../../report/reporters/text/words.ts';
 import { type Terminal, EXIT_INTERNAL, EXIT_INTERRUPTED, exitCodeOf } from '../../report/terminal.ts';
 import { countMarks } from '../../search/campaign/mark-counts.ts';
@@ -135,7 +136,8 @@ async function report(
   const writePage = async (directory: string): Promise<string> => {
     // Save the case, since the failure report suggests commands that need it.
     if (givenCase === undefined && isViolated(shown.result)) await saveCase(system, caseFile, shown);
-    return writeReportPage(directory, diagnose(system, failure), system);
+    // The shrunk case of a seed has a page of its own.
+    return writeReportPage(directory, diagnose(system, failure), system, failure.shrunk === undefined ? '' : '.shrunk');
   };
   const page =
     pages === undefined
@@ -149,10 +151,17 @@ async function report(
     terminal.out(formatDocument(subject, replayed, score, { verdict, page, recheck: rechecked }));
   else {
     const { schedule } = shown.run.plan;
+    // What one failing run leaves untested is beside the point.
+    const notes = isViolated(shown.result)
+      ? [
+          ...noteLines(describeDeadServers(shown.run.history)),
+          ...notesOf({ ...scoreRuns(replayed.runs), skippedFaults: [] }),
+        ]
+      : notesOf(score);
     const lines = [
       ...(rechecked === undefined ? [] : [describeRecheck(rechecked)]),
       isViolated(shown.result) ? describeFailure(failure, system) : describeVerdict(failure, { ...score, verdict }),
-      ...(options.verbose === true ? ['', formatScore('all verdicts:', score, system)] : notesOf(score)),
+      ...(options.verbose === true ? ['', formatScore('all verdicts:', score, system)] : notes),
       ...(schedule === undefined ? [] : [`schedule: ${schedule}`]),
       replayed.conclusion,
       `report: ${page ?? 'not written'}`,

@@ -43,7 +43,7 @@ export async function shrinkAndReport(opened: OpenedCase, options: ShrinkOptions
   const first = isExact(system) ? await runCase(opened) : undefined;
   const signature = chooseFailure(opened, first, options.guarantee);
   const caseFile = options.case ?? shrunkFile(path);
-  const reporter = reportShrinking(isExact(system) ? terminal : { ...terminal, isInteractive: false }, system);
+  const reporter = reportShrinking(isExact(system) ? terminal : { ...terminal, isInteractive: false });
   const smallest = await shrinkCase(opened, {
     ...options,
     signature,

@@ -5,6 +5,7 @@ import { combinedVerdict, describeUnexpected, overallVerdict } from '../../check
 import { systemNamed, variantNamed } from '../../definition/systems/look-up.ts';
 import type { System } from '../../definition/systems/system.ts';
 import { caseCommand } from '../../report/command-line.ts';
+import { describeDeadServers } from '../../report/html/faults.ts';
 import type { FailureCase } from '../../report/html/report-view.ts';
 import { type ChosenReporter, runReporters } from '../../report/reporters/run-reporters.ts';
 import { caseName, nameSetting, replayCommand } from '../../report/reporters/text/reproduce.ts';
@@ -114,7 +115,7 @@ export async function summarize(finished: Finished, terminal: Terminal): Promise
     const notes = kept.shown
       .filter(({ result }) => result.system === system)
       .flatMap(({ run, result, shrunk }) =>
-        [run.unreplayable ?? [], onBase.get(run) ?? [], adviseOnFileSystem(shrunk)]
+        [run.unreplayable ?? [], onBase.get(run) ?? [], adviseOnFileSystem(shrunk), describeDeadServers(run.history)]
           .flat()
           .map((note) => `seed ${result.seed}: ${note}`),
       );

@@ -26,6 +26,8 @@ export interface TestOptions {
   readonly guarantee?: readonly string[];
   /** How long each run performs operations and injects faults. Default: the test's own time limit. */
   readonly timeLimitMillis?: number;
+  /** The real time after which the search stops, like `--max-time`. Default: no limit. */
+  readonly maxTimeMillis?: number;
   /** Whether to shrink a failing run. Default: true, unless the test expects a violation. */
   readonly shrink?: boolean;
   /** The number of threads that simulate. Default: one for each core. */
@@ -34,6 +36,8 @@ export interface TestOptions {
   readonly out?: string;
   /** Aborts the test. Runs that have already finished are still reported. */
   readonly signal?: AbortSignal;
+  /** Receives the lines of progress that the command writes to standard error. */
+  readonly onProgress?: (line: string) => void;
 }
 
 /** The result of `runTest`: the output of `capcheck run --json`, plus the console text and the exit code. */
@@ -43,7 +47,7 @@ export interface TestResult extends RunDocument {
 }
 
 /** The input of the process that runs a test. */
-export interface TestJob extends Omit<TestOptions, 'signal'> {
+export interface TestJob extends Omit<TestOptions, 'signal' | 'onProgress'> {
   /** The path of a test file, or the name of a system or a store. */
   readonly name: string;
   /** The file that the process writes its `RunDocument` to. */
@@ -58,10 +62,12 @@ const OPTIONS: Schema<TestOptions> = {
   scenario: is.string,
   guarantee: is.strings,
   timeLimitMillis: is.anything,
+  maxTimeMillis: is.anything,
   shrink: is.boolean,
   workers: is.positiveInteger,
   out: is.string,
   signal: is.object,
+  onProgress: is.function,
 };
 
 /**
@@ -81,7 +87,7 @@ const OPTIONS: Schema<TestOptions> = {
  */
 export async function runTest(source: string | URL, options: TestOptions = {}): Promise<TestResult> {
   checkOptions('runTest()', options, OPTIONS);
-  const { signal, ...others } = options;
+  const { signal, onProgress, ...others } = options;
   checkValues(others);
   const folder = mkdtempSync(join(tmpdir(), 'capcheck-result-'));
   const file = join(folder, 'result.json');
@@ -92,6 +98,7 @@ export async function runTest(source: string | URL, options: TestOptions = {}): 
       environment: { NO_COLOR: '1' },
       input,
       signal,
+      onErrorLine: onProgress,
     });
     if (code === null || code >= EXIT_USAGE || !existsSync(file)) throw new Error(err.trim());
     return { ...(JSON.parse(readFileSync(file, 'utf8')) as RunDocument), text: out, exitCode: code };
@@ -100,16 +107,17 @@ export async function runTest(source: string | URL, options: TestOptions = {}): 
   }
 }
 
-function checkValues({ seeds, timeLimitMillis: millis }: TestOptions): void {
+function checkValues({ seeds, timeLimitMillis, maxTimeMillis }: TestOptions): void {
   if (
     seeds &&
     !(seeds.length === 2 && isBetween(seeds[0], 0, Infinity) && isBetween(seeds[1], seeds[0], seeds[0] + MAX_SEEDS - 1))
   )
     throw new RangeError(`runTest(): invalid "seeds" [${seeds.join(', ')}]: expected [first, last], such as [1, 300].`);
-  if (millis !== undefined && !isBetween(millis, 1, MAX_DURATION_MILLIS))
-    throw new RangeError(
-      `runTest(): invalid "timeLimitMillis" ${millis}: expected an integer from 1 to ${MAX_DURATION_MILLIS}.`,
-    );
+  for (const [name, millis] of Object.entries({ timeLimitMillis, maxTimeMillis }))
+    if (millis !== undefined && !isBetween(millis, 1, MAX_DURATION_MILLIS))
+      throw new RangeError(
+        `runTest(): invalid "${name}" ${millis}: expected an integer from 1 to ${MAX_DURATION_MILLIS}.`,
+      );
 }
 
 function isBetween(value: number, min: number, max: number): boolean {

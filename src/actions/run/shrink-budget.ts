@@ -50,7 +50,7 @@ export class ShrinkBudget {
     terminal.err(
       `shrinking seed ${plan.seed} in at most ${countOf(budget, 'run')}; Ctrl-C or --no-shrink skips this\n`,
     );
-    const reporter = reportShrinking(terminal, system);
+    const reporter = reportShrinking(terminal);
     const timeLimit = new AbortController();
     const found = await shrinkPlan(system, plan, {
       signature,

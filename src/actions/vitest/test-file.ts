@@ -4,8 +4,8 @@ import { describeClientView } from '../../report/html/faults.ts';
 import { pathOfTest, runTest, type TestOptions } from '../run/run-test.ts';
 
 /**
- * Declares a Vitest test that runs a test file, like `capcheck run FILE` (or `capcheck live FILE` with `live`). It has
- * no timeout, and passes if every verdict matches its test's `expect` (default: `holds`). The failure message contains
+ * Declares a Vitest test that runs a test file, like `capcheck run FILE` (or `capcheck live FILE` with `live`). It prints
+ * its progress, has no time limit unless `maxTimeMillis` is set, and passes if every verdict matches its test's `expect` (default: `holds`). The failure message contains
  * the CLI output, with paths to the failure report and the case. Skipped faults and other caveats become annotations.
  *
  * @param source a URL, a path relative to the working directory, or the name of a bundled store
@@ -20,26 +20,25 @@ import { pathOfTest, runTest, type TestOptions } from '../run/run-test.ts';
 export function testFile(source: string | URL, options: Omit<TestOptions, 'signal'> = {}): void {
   const { variant, live, seeds } = options;
   const details = [variant, live && 'live', seeds && `seeds ${seeds.join('..')}`].filter(Boolean);
-  test(
-    `${pathOfTest(source)}${details.map((detail) => `, ${detail}`).join('')}`,
-    { timeout: 0 },
-    async ({ signal, annotate }) => {
-      const { tests, results, text } = await runTest(source, { ...options, signal });
-      for (const { skippedFaults, caveats = [], errorsWithoutFaults = [] } of results)
-        for (const note of [
-          ...describeSkipped(skippedFaults),
-          ...caveats,
-          ...describeClientView({ errorsWithoutFaults }),
-        ])
-          await annotate(note, 'warning');
-      for (const { name, notTested } of tests)
-        if (notTested.length > 0) await annotate(`${name}: not tested: ${notTested.join(', ')}`, 'warning');
-      const wrong = tests
-        .filter(({ verdict, expected }) => verdict !== (expected ?? 'holds'))
-        .map(
-          ({ name, verdict, expected }) => `${name}: expected the verdict ${expected ?? 'holds'}, but it is ${verdict}`,
-        );
-      if (wrong.length > 0 || tests.length === 0) throw new Error([...wrong, text].join('\n'));
-    },
-  );
+  const title = [pathOfTest(source), ...details].join(', ');
+  // Vitest shows the output of `console` only in blocks, each with a heading.
+  const onProgress = (line: string): void => void process.stderr.write(`${title}: ${line}\n`);
+  test(title, { timeout: 0 }, async ({ signal, annotate }) => {
+    const { tests, results, text } = await runTest(source, { onProgress, ...options, signal });
+    for (const { skippedFaults, caveats = [], errorsWithoutFaults = [] } of results)
+      for (const note of [
+        ...describeSkipped(skippedFaults),
+        ...caveats,
+        ...describeClientView({ errorsWithoutFaults }),
+      ])
+        await annotate(note, 'warning');
+    for (const { name, notTested } of tests)
+      if (notTested.length > 0) await annotate(`${name}: not tested: ${notTested.join(', ')}`, 'warning');
+    const wrong = tests
+      .filter(({ verdict, expected }) => verdict !== (expected ?? 'holds'))
+      .map(
+        ({ name, verdict, expected }) => `${name}: expected the verdict ${expected ?? 'holds'}, but it is ${verdict}`,
+      );
+    if (wrong.length > 0 || tests.length === 0) throw new Error([...wrong, text].join('\n'));
+  });
 }

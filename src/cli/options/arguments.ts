@@ -54,6 +54,11 @@ export function parseDuration(flag: string, given: string): number {
   return millis;
 }
 
+/** Jepsen's and Maelstrom's flags are numbers of seconds without a unit. */
+export function withSeconds(given: string): string {
+  return /^[\d.]+$/.test(given) ? `${given}s` : given;
+}
+
 function parseInteger(given: string): number | undefined {
   if (!/^\d+$/.test(given)) return undefined;
   const number = Number(given);

@@ -5,7 +5,7 @@ import type { PlanOptions } from '../../search/campaign/choose-settings.ts';
 import { MAX_SEEDS } from '../../search/plans/setting.ts';
 import { UsageError } from '../../support/errors.ts';
 import { MICROS_PER_MILLI } from '../../support/units.ts';
-import { parseDuration, parseSeed, parseSeeds, parseShard } from './arguments.ts';
+import { parseDuration, parseSeed, parseSeeds, parseShard, withSeconds } from './arguments.ts';
 import { inGroup, integerOption, optional, repeated, type Table, text, toggle, value } from './option.ts';
 
 const MAX_WORKERS = 256;
@@ -54,7 +54,7 @@ export const SEARCH_OPTIONS = inGroup('Seeds and search:', {
   maxTime: value(
     '--max-time <time>',
     'stop after this much real time, such as 90s, 10m or 2h; results so far are kept',
-    parseDuration,
+    (flag, given) => parseDuration(flag, withSeconds(given)),
   ),
   bail: optional(
     integerOption('--bail [n]', 'stop after this many failing runs (1 if no number is given)', MAX_RUNS),

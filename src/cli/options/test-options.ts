@@ -1,7 +1,7 @@
 // The flags that choose a test, and those that change or define it.
 import type { MaelstromSettings } from '../../services/definition/tests/test-definition.ts';
 import { UsageError } from '../../support/errors.ts';
-import { parseDuration } from './arguments.ts';
+import { parseDuration, withSeconds } from './arguments.ts';
 import { inGroup, integerOption, type Option, optionNames, repeated, text, toggle, value } from './option.ts';
 
 const MAX_NODES = 1_000;
@@ -84,11 +84,6 @@ export const LIVE_NAMES = optionNames(LIVE_OPTIONS);
 
 /** The flags that choose the experiments of an atomicity test. */
 export const ATOMICITY_NAMES = optionNames(ATOMICITY_OPTIONS);
-
-/** Jepsen's and Maelstrom's flags are numbers of seconds without a unit. */
-function withSeconds(given: string): string {
-  return /^[\d.]+$/.test(given) ? `${given}s` : given;
-}
 
 function parseDurationOrZero(flag: string, given: string): number {
   return /^0+(ms|s)?$/.test(given) ? 0 : parseDuration(flag, given);

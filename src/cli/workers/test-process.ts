@@ -14,6 +14,7 @@ import { composeHead } from '../../search/campaign/compose-head.ts';
 import { MemoryResults } from '../../search/campaign/memory-results.ts';
 import { savingLogs } from '../../search/cases/logs.ts';
 import { loadCatalog } from '../../services/load-catalog.ts';
+import { deadlineIn } from '../../support/deadline.ts';
 import { entryFile } from '../../support/package-files.ts';
 import { prepareDirectory } from '../../support/prepare-directory.ts';
 import { mapStackTraces } from '../../support/source-positions.ts';
@@ -22,7 +23,8 @@ import { tuneV8 } from '../../support/v8-flags.ts';
 import { findModules, isSourceFile } from '../options/find-modules.ts';
 
 async function runJob(job: TestJob, terminal: Terminal): Promise<number> {
-  const { name, resultFile, live = false, seeds, faults, timeLimitMillis, ...options } = job;
+  const { name, resultFile, live = false, seeds, faults, timeLimitMillis, maxTimeMillis, ...options } = job;
+  const deadline = deadlineIn(maxTimeMillis);
   const file = isSourceFile(name) ? name : undefined;
   const code = {
     bundled: entryFile('models/index'),
@@ -47,7 +49,7 @@ async function runJob(job: TestJob, terminal: Terminal): Promise<number> {
     composeHead(catalog, settings, { first, last }, { hasDefaultSeeds: seeds === undefined }),
   );
   const { shrink = systems.some(({ expectedVerdict }) => expectedVerdict !== 'violated') } = options;
-  const finished = await performRuns(catalog, results, { ...options, shrink, bail: 1 }, terminal);
+  const finished = await performRuns(catalog, results, { ...options, shrink, deadline, bail: 1 }, terminal);
   const reporters: readonly ChosenReporter[] = [
     { name: 'console', file: undefined, isVerbose: false },
     { name: 'json', file: resultFile, isVerbose: false },

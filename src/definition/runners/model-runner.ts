@@ -78,10 +78,12 @@ function runModel(plan: Plan, context: RunContext, timeout: StepTimeout): RunOut
       phases({ isModel: true, drive: (batches) => runInSlices(batches, timeout, maxSteps) });
       kernel.trace?.nameMessages((kind, body) => system.claim.messages?.[kind]?.describe(body));
     };
-    withOverrides(system.overridesOf?.(plan.variant) ?? [], (uncalled) => {
+    const runGuarded = (uncalled: ReadonlySet<string>): void => {
       withGuards(run, () => simulation.kernel.digest.events);
       uncalledOverrides = [...uncalled];
-    });
+    };
+    const overrides = system.overridesOf?.(plan.variant) ?? [];
+    withOverrides(overrides, runGuarded, (name) => simulation.kernel.observer?.runOverride?.(name));
   });
   if (uncalledOverrides.length === 0) return output;
   return { ...output, uncalledOverrides, whyUntested: describeUncalled(uncalledOverrides) };

@@ -14,18 +14,19 @@ export type Override = abstract new (...args: never[]) => object;
 export function withOverrides<Result>(
   overrides: readonly Override[],
   run: (uncalled: ReadonlySet<string>) => Result,
+  onCall?: (name: string) => void,
 ): Result {
   const uncalled = new Set<string>();
   const undos: (() => void)[] = [];
   try {
-    for (const override of overrides) undos.push(install(override, uncalled));
+    for (const override of overrides) undos.push(install(override, uncalled, onCall));
     return run(uncalled);
   } finally {
     for (const undo of undos.reverse()) undo();
   }
 }
 
-function install(override: Override, uncalled: Set<string>): () => void {
+function install(override: Override, uncalled: Set<string>, onCall?: (name: string) => void): () => void {
   const source = override.prototype as object;
   const target = Reflect.getPrototypeOf(source)!;
   const correct = Object.getOwnPropertyDescriptors(target);
@@ -37,7 +38,10 @@ function install(override: Override, uncalled: Set<string>): () => void {
     // A later override of the same member hides the earlier one, unless it calls `super`.
     const key = uncalled.has(label) ? `${label} (${uncalled.size + 1})` : label;
     uncalled.add(key);
-    const member = watched(Object.getOwnPropertyDescriptor(source, name)!, () => uncalled.delete(key));
+    const member = watched(Object.getOwnPropertyDescriptor(source, name)!, () => {
+      uncalled.delete(key);
+      onCall?.(label);
+    });
     Object.defineProperty(target, name, member);
   }
   return () => {

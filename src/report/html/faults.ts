@@ -1,5 +1,6 @@
 import type { ClaimResult, ErrorCount, FaultEffect } from '../../checkers/core/claims/claim-result.ts';
-import { type FaultInterval, idOf, recordedMiss } from '../../history/fault-intervals.ts';
+import { serverStateOf } from '../../history/fault-effects.ts';
+import { type FaultInterval, faultIntervals, idOf, recordedMiss } from '../../history/fault-intervals.ts';
 import type { History } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.generated.ts';
 import { clipped, countOf, countText, durationText, listText, words } from '../../history/text/plain-text.ts';
@@ -13,6 +14,17 @@ import type { Topology } from '../../simulation/topology.ts';
 /** The entry of the heal, if there is one. */
 export function healOf(history: History): Operation | undefined {
   return history.nemesis().find((event) => event.f === 'heal');
+}
+
+/** A note on the servers that a fault has stopped for good, if there are any. */
+export function describeDeadServers(history: History): readonly string[] {
+  const lasting = faultIntervals(history).filter(
+    (fault) => fault.stop === undefined && serverStateOf(fault) === 'down',
+  );
+  const servers = new Set(
+    lasting.flatMap(({ value }) => (isFields(value) ? [value['targets'] ?? []].flat().map(String) : [])),
+  );
+  return servers.size === 0 ? [] : [`${listText([...servers])} stayed down until the end of the run.`];
 }
 
 /** The effect of a fault in one sentence, without its time. */

@@ -362,6 +362,13 @@ const SEQUENCE = `
 .sequence .violation .box { fill: var(--bad-ground); }
 .sequence .fault .box { fill: color-mix(in srgb, var(--process) 12%, var(--ground)); stroke: none; }
 .sequence .fault text { text-anchor: start; }
+.sequence .finding .box { fill: color-mix(in srgb, var(--info) 14%, var(--ground)); stroke: var(--info); }
+.sequence .finding text { font-weight: 700; }
+.sequence .code { fill: var(--link); font-weight: 700; }
+.sequence.overflowing + .caption::before { content: "Scroll sideways for the rest. "; font-weight: 700; }
+#sequence-tools > span:not([hidden], :empty) + span::before { content: " · "; }
+.headline .where { margin: -.3rem 0 .6rem; max-width: none; font-size: .9rem; overflow-wrap: anywhere; }
+.headline h1.long { font-size: 1.2rem; }
 .sequence .folded { --hue: var(--quiet); }
 .sequence .folded .box { fill: var(--raised); stroke: none; }
 .step-details:not([hidden]) { position: sticky; bottom: 0; display: flex; gap: 0 1.5rem; max-height: min(40vh, 17rem); padding-right: 3rem; font-size: .85rem; }

@@ -108,8 +108,8 @@ export function writeCasePage(besideFile: string, failure: FailureCase, system: 
  * @returns the report's path
  * @throws the file system's error if the report cannot be written
  */
-export function writeReportPage(directory: string, failure: FailureCase, system: SystemFacts): string {
-  const file = join(directory, casePageName(failure.result));
+export function writeReportPage(directory: string, failure: FailureCase, system: SystemFacts, suffix = ''): string {
+  const file = join(directory, casePageName(failure.result).replace(/\.html$/, `${suffix}.html`));
   writeOwnFile(file, 'page', casePage(failure, system, { isAlone: true }));
   return file;
 }

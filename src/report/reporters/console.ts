@@ -20,10 +20,12 @@ import { isExampleOf } from '../../search/shrink/signature.ts';
 import { casePageName } from '../html/page-names.ts';
 import { describeGroup, describeStillFailing } from './text/failure-text.ts';
 import { nameSetting } from './text/reproduce.ts';
-import { formatScore, notesOf, statisticsOf } from './text/scorecard.ts';
+import { formatScore, noteLines, notesOf } from './text/scorecard.ts';
 import { count, paintVerdict, withCap } from './text/words.ts';
 
 const SEEDS_SHOWN = 10;
+/** A failure is followed by at most this many lines of notes and advice. */
+const MAX_ADVICE = 2;
 
 export interface ReporterOptions {
   readonly isVerbose?: boolean;
@@ -45,14 +47,15 @@ export function reportOnConsole(
     const heading = [headingOf(system, summary) + describeChoice(system, definition), ...describeDepth(system)];
     return formatScore(heading.join('\n'), system.score, definition);
   });
-  // With one system, notes follow the cause of its failure. With several, they stay under each system's name.
-  const notes = systems.map(({ score }) => (isVerbose ? [] : notesOf(score)));
-  const isSingle = systems.length === 1;
-  const overview = systems.flatMap((system, i) => [...summarize(system, summary), ...(isSingle ? [] : notes[i]!)]);
+  // The notes of a system that has failed follow its failure.
+  const overview = systems.flatMap((system) => [
+    ...summarize(system, summary),
+    ...(isVerbose || failures.some(({ signature }) => subjectKey(signature) === subjectKey(system))
+      ? []
+      : notesOf(system.score)),
+  ]);
   const everyRun = [...Map.groupBy(failures, ({ reproduce }) => reproduce).values()].flatMap(describeRun);
-  const details = isVerbose
-    ? [...scorecards, ...everyRun]
-    : describeExamples(summary, known, isSingle ? notes[0]! : []);
+  const details = isVerbose ? [...scorecards, ...everyRun] : describeExamples(summary, known);
   const lines = [
     ...listCauses(failures),
     ...(failures.length === 0
@@ -105,7 +108,9 @@ function suggestAgreement(systems: readonly SystemScore[]): readonly string[] {
 
 /** Advises once on the clusters of real code that tell the search nothing. */
 function suggestLines(systems: readonly SystemScore[]): readonly string[] {
-  if (!systems.some(({ isSilentCluster, score }) => isSilentCluster && score.verdict === 'holds')) return [];
+  const mayElect = ({ cap, score }: SystemScore): boolean =>
+    cap !== 'AP' && !score.guarantees.some(({ name }) => name === 'convergence');
+  if (!systems.some((one) => one.isSilentCluster && one.score.verdict === 'holds' && mayElect(one))) return [];
   return [
     'If these nodes elect a leader or replicate a log, make them print "capcheck:elected GROUP" and ' +
       '"capcheck:agreed LOG POSITION JSON". Faults then interrupt takeovers, and a lost entry is found even if no ' +
@@ -161,8 +166,8 @@ const MAX_PRESETS = 3;
 /** The message of a cycle can have thousands of characters; `--verbose` shows all of it. */
 const MAX_WITNESS_LENGTH = 2_000;
 
-/** The number of failing runs, the guarantees that are violated or undecided, and the statistics of a single system. */
-function summarize(system: SystemScore, { settings, systems }: CampaignSummary): readonly string[] {
+/** The number of failing runs, and the guarantees that are violated or undecided. */
+function summarize(system: SystemScore, { settings }: CampaignSummary): readonly string[] {
   const { score } = system;
   const own = settings.filter(({ setting }) => subjectKey(setting) === subjectKey(system));
   const failed = own.reduce((sum, { failures }) => sum + failures.length, 0);
@@ -178,18 +183,15 @@ function summarize(system: SystemScore, { settings, systems }: CampaignSummary):
       ),
   );
   const heading = `${nameOf(system)}: ${result} (${scopeOf(system)})${describeUntested(system)}`;
-  return [heading, ...problems, ...(systems.length === 1 ? statisticsOf(score) : [])];
+  return [heading, ...problems];
 }
 
 /**
  * Describes one example failure per system: the anomaly that its variant is meant to cause, or else its most frequent
  * failure that has a report. If the check names causes, describes every one.
  */
-function describeExamples(
-  { systems, failures, faultNeeds, report }: CampaignSummary,
-  known: readonly System[],
-  notes: readonly string[],
-): readonly string[] {
+function describeExamples(summary: CampaignSummary, known: readonly System[]): readonly string[] {
+  const { systems, failures, report } = summary;
   const hasPage = ({ headline, shrunk }: KeptGroup): number =>
     Number(headline !== undefined) + Number(shrunk !== undefined) + Number(shrunk?.end === 'minimal');
   const isExample = ({ signature: { system, variant, guarantee, anomaly: kind } }: KeptGroup): number =>
@@ -209,22 +211,49 @@ function describeExamples(
       ...(report === null || group.hasPage === false || group.fastest === examples[i + 1]?.fastest
         ? []
         : [`report: ${join(dirname(report), casePageName(group.fastest))}`]),
+      ...(group.signature.system === examples[i + 1]?.signature.system
+        ? []
+        : adviceOn(group, summary).slice(0, MAX_ADVICE)),
       '',
     ]),
-    ...faultNeeds.flatMap((needs) => [...describeNeeds(needs), '']),
-    ...notes,
     `Add --verbose for ${others === 0 ? '' : `${count(others, 'more kind')} of failure and `}all verdicts.`,
   ];
+}
+
+/** The most important first: what qualifies this failure, the next step, and the notes on the whole search. */
+function adviceOn(group: KeptGroup, { systems, faultNeeds }: CampaignSummary): readonly string[] {
+  const key = subjectKey(group.signature);
+  const { score } = systems.find((system) => subjectKey(system) === key)!;
+  // What the runs left untested can't excuse a failure.
+  const notes = notesOf({ ...score, skippedFaults: [] });
+  const own = noteLines(score.caveats?.filter((note) => note.startsWith(`seed ${group.fastest.seed}: `)));
+  const needs = faultNeeds.find(
+    ({ system, variant }) => system === group.signature.system && variant === group.signature.variant,
+  );
+  // If the failures need many kinds, the case is just too large to say which one matters.
+  const leaveOut = needs !== undefined && needs.leaveOut.length <= MAX_ADVICE ? needs.leaveOut.slice(0, 1) : [];
+  return [...new Set([...own, ...nextSteps(group), ...leaveOut.map(describeLeaveOut), ...notes])];
+}
+
+function nextSteps({ shrinkCommand, compareCommand }: KeptGroup): readonly string[] {
+  return [
+    ...(compareCommand === undefined ? [] : [`find the line: ${compareCommand}`]),
+    ...(shrinkCommand === undefined ? [] : [`shrinking stopped early; to continue: ${shrinkCommand}`]),
+  ];
+}
+
+function describeLeaveOut({ kind, command }: FaultNeeds['leaveOut'][number]): string {
+  return `to look for bugs that do not need ${nameOfKind(kind)}: ${command}`;
 }
 
 /** Describes groups with the same fastest run together. */
 function describeRun(groups: readonly KeptGroup[]): readonly string[] {
   const first = groups.find(({ headline }) => headline !== undefined) ?? groups[0];
-  return first === undefined ? [] : runLines(first, groups.map(describeGroup));
+  return first === undefined ? [] : [...runLines(first, groups.map(describeGroup)), ...nextSteps(first)];
 }
 
 function runLines(
-  { signature, fastest, headline, reproduce, caseFile, shrunk, shrinkCommand, compareCommand }: KeptGroup,
+  { signature, fastest, headline, reproduce, caseFile, shrunk }: KeptGroup,
   witnesses: readonly string[],
 ): readonly string[] {
   return [
@@ -235,9 +264,7 @@ function runLines(
     ...(shrunk === undefined
       ? []
       : [`shrunk to ${sizeText(shrunk.after)}, from ${sizeText(shrunk.before)} in ${caseFile}`]),
-    ...(shrinkCommand === undefined ? [] : [`shrinking stopped early; to continue: ${shrinkCommand}`]),
     `reproduce: ${reproduce}`,
-    ...(compareCommand === undefined ? [] : [`find the line: ${compareCommand}`]),
   ];
 }
 
@@ -266,6 +293,6 @@ function describeNeeds({ system, variant, groups, whyUnknown, leaveOut }: FaultN
   return [
     `faults that the failures of ${variant === null ? system : `${system}/${variant}`} need:`,
     ...lines,
-    ...leaveOut.map(({ kind, command }) => `to look for bugs that do not need ${nameOfKind(kind)}: ${command}`),
+    ...leaveOut.map(describeLeaveOut),
   ];
 }

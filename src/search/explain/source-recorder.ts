@@ -6,6 +6,8 @@ import { framesOf, isInModel, originOf, placeText } from '../../support/source-p
 export class SourceRecorder implements ActionObserver {
   readonly #times: ReadonlySet<number>;
   readonly #origins = new Map<string, Error>();
+  readonly #overrides = new Map<string, string>();
+  #event = '';
   readonly #lineIn = memoized((stack: string): string | undefined => {
     const line = framesOf(stack)
       .map((frame) => originOf(frame))
@@ -18,7 +20,18 @@ export class SourceRecorder implements ActionObserver {
     this.#times = new Set(times);
   }
 
-  beginEvent(): void {}
+  beginEvent(micros: number, node: string | undefined): void {
+    this.#event = `${micros} ${node}`;
+  }
+
+  runOverride(name: string): void {
+    this.#overrides.set(this.#event, name);
+  }
+
+  /** The method of a variant that a node ran at a time, if any. */
+  overrideAt(micros: number, node: string): string | undefined {
+    return this.#overrides.get(`${micros} ${node}`);
+  }
 
   act(micros: number, node: string | undefined, _text: string, value?: unknown): void {
     if (value === undefined || !this.#times.has(micros)) return;

@@ -1,6 +1,8 @@
 import type { Plan } from '../../definition/plan.ts';
 import type { System } from '../../definition/systems/system.ts';
 
+export const LINK_PRIORITIES = 'link priorities';
+
 /** Something other than a fault that a failure needs, such as link priorities or clock uncertainty. */
 export interface NeededCondition {
   readonly name: string;
@@ -18,5 +20,5 @@ export function withoutEachCondition(
   });
   const { priorities, ...even } = plan;
   if (priorities === undefined) return own;
-  return [...own, { name: 'link priorities', without: 'no link has priority over another', plan: even }];
+  return [...own, { name: LINK_PRIORITIES, without: 'no link has priority over another', plan: even }];
 }

@@ -142,7 +142,7 @@ function describeLostItem(
   return {
     kind: 'lost-addition',
     ...withEvidence(
-      sentence`${add} was acknowledged and the item was never removed, but it is missing ${cite.list(where)}.`,
+      sentence`${add} was acknowledged and no removal can have undone it, but the item is missing ${cite.list(where)}.`,
       add,
       ...missingIn.map(({ read }) => read),
       ...missingOn.map(({ source }) => source),

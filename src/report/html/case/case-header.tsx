@@ -9,13 +9,17 @@ import { faultsName } from '../../../search/plans/setting.ts';
 import { caseCommand } from '../../command-line.ts';
 import { CapMark, Terms, VerdictMark } from '../document.tsx';
 import { NeededExaggerations } from '../exaggerations.tsx';
-import { describeClientView } from '../faults.ts';
+import { describeClientView, describeDeadServers } from '../faults.ts';
 import { systemPageName } from '../page-names.ts';
 import { type CheckedHistory, type FailureCase, isViolated, type SystemFacts } from '../report-view.ts';
 import { Conclusion } from '../sequence/sequence-section.tsx';
 import type { CaseView } from './case-view.ts';
 import { CitedSentence } from './cited-sentence.tsx';
+import { Where } from './code-section.tsx';
 import { failureHeadline, violationSentence } from './headline.ts';
+
+/** A headline with more characters is set in smaller type, to leave the first screen to the diagram. */
+const LONG_HEADLINE = 150;
 
 interface CaseHeaderProps {
   readonly view: CaseView;
@@ -27,6 +31,7 @@ interface CaseHeaderProps {
 export function CaseHeader({ view, failure, isAlone }: CaseHeaderProps): VNode {
   const { witness, system } = view;
   const { result } = failure;
+  const headline = witness ? failureHeadline(failure, system) : headlineOf(view);
   return (
     <header class="headline">
       {!isAlone && <Breadcrumb result={result} />}
@@ -35,8 +40,9 @@ export function CaseHeader({ view, failure, isAlone }: CaseHeaderProps): VNode {
         {result.variant !== null && <> · {result.variant}</>}
         {witness !== undefined && <> · {words(witness.guarantee)} violated</>}
       </p>
-      <h1 class="sentence">{witness ? failureHeadline(failure, system) : headlineOf(view)}</h1>
+      <h1 class={headline.length > LONG_HEADLINE ? 'sentence long' : 'sentence'}>{headline}</h1>
       <WitnessSentence view={view} />
+      <Where view={view} />
     </header>
   );
 }
@@ -121,7 +127,12 @@ export function Notes({
   readonly claimResult: ClaimResult;
 }): VNode | null {
   const skipped = view.isSimulated ? [] : describeSkipped(claimResult.skippedFaults);
-  const notes = [...(claimResult.caveats ?? []), ...skipped, ...describeClientView(claimResult)];
+  const notes = [
+    ...describeDeadServers(view.history),
+    ...(claimResult.caveats ?? []),
+    ...skipped,
+    ...describeClientView(claimResult),
+  ];
   if (notes.length === 0) return null;
   return (
     <ul class="notes quiet">

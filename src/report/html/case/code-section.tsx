@@ -1,4 +1,5 @@
 import type { VNode } from 'preact';
+import { listText } from '../../../history/text/plain-text.ts';
 import type {
   CodePlace,
   Comparison,
@@ -10,6 +11,27 @@ import { Section } from '../document.tsx';
 import type { CaseView } from './case-view.ts';
 import { Diff } from './cited-sentence.tsx';
 import { actionText, differenceTitle, inconclusiveText, suspectText } from './explanation-text.ts';
+
+/** One line for the first screen, with the most certain place in the code that the page knows. */
+export function Where({ view: { failure, witness } }: { readonly view: CaseView }): VNode | null {
+  if (witness === undefined) return null;
+  const { changes = [], comparison } = failure?.diagnosis ?? {};
+  const changed = changes.map(({ name, own }) => (typeof own === 'string' ? name : `${name} (${own.place})`));
+  const [suspect] = comparison?.kind === 'differs' ? [...comparison.suspects, ...(comparison.own?.stack ?? [])] : [];
+  const linked = changed.length > 0 ? listText(changed) : suspect && `${suspect.name} (${suspect.place})`;
+  const { source, kind } = witness.anomaly;
+  const line =
+    source === undefined
+      ? failure?.sequence?.where
+      : { place: source, text: kind === 'livelock' ? 'loops' : 'asserts the invariant' };
+  if (linked === undefined && line === undefined) return null;
+  return (
+    <p class="where">
+      <b>Where:</b> {linked === undefined ? <code>{line!.place}</code> : <a href="#code">{linked}</a>}{' '}
+      {linked === undefined && line!.text}
+    </p>
+  );
+}
 
 /** Where the bug is: what a variant changes, and the first action that differs from the correct code. */
 export function CodeSection({ view }: { readonly view: CaseView }): VNode | null {

@@ -4,6 +4,7 @@ import { faultIntervals } from '../../../history/fault-intervals.ts';
 import { listText, words } from '../../../history/text/plain-text.ts';
 import type { RecordedFault } from '../../../nemesis/fault-definition.ts';
 import { nameStall } from '../../../nemesis/faults/stalled-thread.ts';
+import { LINK_PRIORITIES } from '../../../search/shrink/conditions.ts';
 import { nounsOfFault } from '../faults.ts';
 import type { SystemFacts } from '../report-view.ts';
 import { neededConditions, neededFaults, type ReportedFailure, type Witness, witnessOf } from './case-view.ts';
@@ -54,7 +55,9 @@ function causeText(failure: ReportedFailure): string | undefined {
     const [one, several] = nounsOfFault(kind);
     return count === 1 ? `${/^[aeiou]/.test(one) ? 'an' : 'a'} ${one}` : `${count} ${several}`;
   });
-  const causes = [...faults, ...neededConditions(failure).map(({ name }) => name)];
+  // Link priorities only fix the timing, as any seed does.
+  const conditions = neededConditions(failure).filter(({ name }) => name !== LINK_PRIORITIES);
+  const causes = [...faults, ...conditions.map(({ name }) => name)];
   return causes.length > 0 ? `triggered by ${listText(causes)}` : 'no fault was required';
 }
 

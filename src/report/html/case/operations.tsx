@@ -76,7 +76,9 @@ function Row({ row, view, isNear = false, pinned }: RowProps): VNode {
           {completion === undefined ? '' : millisText(completion.time)}
         </td>
       )}
-      <td data-label="process">{printable(String(first.process))}</td>
+      <td data-label="process">
+        {printable(typeof first.process === 'number' ? view.wording.client(first.process) : first.process)}
+      </td>
       <td>
         <ValueCell text={printable(rowText(view, row))} />
       </td>

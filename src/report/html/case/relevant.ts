@@ -1,5 +1,6 @@
 import type { FaultInterval } from '../../../history/fault-intervals.ts';
 import type { Invocation } from '../../../history/history.ts';
+import type { Part } from '../../../history/text/part.ts';
 import { isSweep } from '../../../nemesis/faults/catalogue.ts';
 import { overlaps, type ShownWindow } from '../timeline/layout.ts';
 import { type CaseView, isNeeded } from './case-view.ts';
@@ -68,9 +69,11 @@ function lastRelated(view: CaseView, others: readonly Invocation[]): readonly In
     .slice(-MAX_RELATED);
 }
 
-/** Indices of the operations in the sentence below the headline. */
-export function namedIn({ witness, citations }: CaseView): ReadonlySet<number | undefined> {
-  const parts = witness?.anomaly.parts ?? [];
+/** Indices of the operations in a sentence, by default the one below the headline. */
+export function namedIn(
+  { witness, citations }: CaseView,
+  parts: readonly Part[] = witness?.anomaly.parts ?? [],
+): ReadonlySet<number | undefined> {
   return new Set(
     parts.flatMap((part) =>
       part.kind === 'operation' || part.kind === 'transaction' ? [citations.firstIndexOf(part.index)] : [],

@@ -50,10 +50,13 @@ export class PageState implements Viewport {
   }
 
   get scale(): Scale {
-    return this.#moved ?? (this.#opening ??= openingOf(this.view, this.lanes, this.width)).scale;
+    if (this.#moved !== undefined) return this.#moved;
+    const { scale, width } = (this.#opening ??= openingOf(this.view, this.lanes, this.width));
+    // The violation comes last, so a story that is too wide loses its beginning.
+    return width > this.width ? scale.moved({ shift: this.width - width }, this.width) : scale;
   }
 
-  /** Whether the violation continues beyond the right edge. */
+  /** Whether the story begins beyond the left edge. */
   get isCutOff(): boolean {
     return this.#moved === undefined && (this.#opening?.width ?? 0) > this.width;
   }

@@ -30,6 +30,8 @@ export function startRowFilter(place: HTMLElement): void {
     );
   });
   addEventListener('hashchange', follow);
+  // After Back, the browser restores the text without an event.
+  addEventListener('pageshow', () => setTimeout(apply));
   place.append(element('label', {}, element('span', {}, 'Filter the tables below '), input), found);
   follow();
 }

@@ -25,19 +25,39 @@ export function startSequence(sequence: StepSequence): void {
     elements[selected]?.classList.add('selected');
     details.hidden = rows[selected] === undefined;
     render(rows[selected] && <Details sequence={sequence} row={rows[selected]!} onClose={() => select(-1)} />, details);
-    elements[selected]?.lastElementChild?.scrollIntoView({ block: 'nearest', inline: 'nearest' });
+    const label = elements[selected]?.lastElementChild;
+    label?.scrollIntoView({ block: 'nearest', inline: 'nearest' });
+    // The details cover the bottom of the window, where scrolling the widened diagram alone may have left the row.
+    const covered =
+      (elements[selected]?.getBoundingClientRect().bottom ?? -Infinity) - details.getBoundingClientRect().top;
+    if (covered > 0) scrollBy(0, covered);
   };
   host.addEventListener('click', ({ target }) => {
     const row = (target as Element).closest('.row');
     if (row !== null) select([...host.querySelectorAll('.row')].indexOf(row));
   });
-  host.addEventListener('keydown', (event) => {
+  addEventListener('keydown', (event) => {
+    const isOwn = elementById('story').contains(event.target as Node);
+    // Without a focus, the keys belong to the diagram until the reader scrolls past its top.
+    const isFree = event.target === document.body && host.getBoundingClientRect().top >= 0;
+    if ((!isOwn && !isFree) || event.altKey || event.ctrlKey || event.metaKey) return;
     const move = MOVES[event.key];
     if (event.key === 'Escape') select(-1);
     if (move === undefined) return;
     event.preventDefault();
+    host.focus({ preventScroll: true });
     select(Math.max(0, Math.min(rows.length - 1, selected + move)));
   });
+
+  const summary = elementById('sequence-tools').firstElementChild as HTMLElement;
+  const tools = elementById('sequence-tools').appendChild(document.createElement('span'));
+  const draw = (): void => {
+    render(null, host);
+    host.replaceChildren();
+    render(<Diagram sequence={sequence} rows={rows} room={host.clientWidth} />, host);
+    host.classList.toggle('overflowing', host.scrollWidth > host.clientWidth);
+  };
+  if (host.scrollWidth > host.clientWidth) draw();
 
   const widen = (isWide: boolean): void => {
     const anchor = rows[selected]?.steps[0] ?? rows[0]?.steps[0];
@@ -45,19 +65,16 @@ export function startSequence(sequence: StepSequence): void {
     select(-1);
     rows = diagramRows(sequence, isWide);
     host.classList.toggle('wide', isWide);
-    render(null, host);
-    host.replaceChildren();
-    render(<Diagram sequence={sequence} rows={rows} />, host);
+    summary.hidden = isWide;
+    draw();
     const index = rows.findIndex(({ steps }) => steps.includes(anchor!));
     if (wasSelected) select(index);
     else host.querySelectorAll('.row')[index]?.scrollIntoView({ block: 'nearest' });
   };
   const kept = sequence.steps.filter(({ type }) => type === 'message').length;
-  const isAlone = elementById('sequence-tools').textContent === '';
-  const tools = elementById('sequence-tools').appendChild(document.createElement('span'));
   render(
     <>
-      {isAlone ? '' : ' · '}select a row, or use the arrow keys{' '}
+      select a row, or use the arrow keys{' '}
       {kept > 0 && (
         <label>
           <input type="checkbox" onChange={({ currentTarget }) => widen(currentTarget.checked)} />{' '}

@@ -5,6 +5,7 @@ import type { CaseView } from '../case/case-view.ts';
 import { violationEnd } from '../case/relevant.ts';
 import { electionsOf, electionSteps, faultStep, observationSteps, operationSteps } from './history-steps.ts';
 import { outagesOf, shownFaults, shownObservations, shownOperations } from './history-steps.ts';
+import { wayOf } from './missing-value.ts';
 import { causeOf, mainOperations, violationNames, rankSteps } from './rank-steps.ts';
 import { diagramRows } from './rows.ts';
 import { nodesIn, type StepSequence, type RunStep } from './step.ts';
@@ -38,13 +39,17 @@ export function chooseSteps(
     ...shownObservations(view).flatMap((entry) => observationSteps(view, entry)),
   ];
   const endNanos = Math.max(violationEnd(view), ...marks.map(({ nanos }) => nanos));
-  const traced = view.trace === undefined ? [] : tracedSteps(view.trace, endNanos);
+  const actors = marks.filter(({ type }) => type === 'invocation').map(({ node }) => node);
+  const clients = [...new Set([...(view.topology?.clients.map(({ name }) => name) ?? []), ...actors])];
+  const recorded = view.trace === undefined ? [] : tracedSteps(view.trace, endNanos, clients);
+  const way = wayOf(view, recorded);
+  const traced = [...new Set([...recorded, ...way.steps])];
   const disturbed = traced.flatMap(({ step, message }) => (step.fate === undefined ? [] : (message!.label ?? [])));
   const needed = new Set(findNeeded([...new Set(disturbed)]));
-  const clients = marks.filter(({ type }) => type === 'invocation').map(({ node }) => node);
   const shared = {
     messages: traced.filter(({ step }) => step.type === 'message').length,
-    clients: [...new Set([...(view.topology?.clients.map(({ name }) => name) ?? []), ...clients])],
+    clients,
+    where: way.where,
     outages: outagesOf(view),
     names: violationNames(view),
     units: view.isSimulated ? view.wording.notation.units : undefined,
@@ -75,11 +80,20 @@ export function chooseSteps(
     const others = [...marks, ...elected, ...faults.map((fault) => faultStep(view, fault, nodes))];
     const all = [...others.map((step): RunStep => ({ ...step, role: 'chosen' })), ...steps];
     all.sort((a, b) => a.nanos - b.nanos || orderOf(a) - orderOf(b));
-    return { ...shared, leaders, steps: all };
+    return { ...shared, leaders, elections: contested.flat().length, steps: all };
   };
 
   const main = mainOperations(view).filter((invocation) => operations.includes(invocation));
   const carriers = new Set(operations.flatMap((invocation) => carrierOf(view, invocation, traced) ?? []));
+  // The reply that completes an operation takes no row of its own.
+  const ends = new Set(
+    marks.flatMap(({ type, operation, node, nanos }) => (type === 'completion' ? `${operation} ${node} ${nanos}` : [])),
+  );
+  const answers = traced.filter(
+    ({ step: { operation, node, nanos, wholeText } }) =>
+      wholeText !== undefined && ends.has(`${operation} ${node} ${nanos}`),
+  );
+  const certain = [...carriers, ...answers, ...way.steps];
   const isFolded = ({ step }: TracedStep): boolean => step.type === 'message' && causeOf(step, main) !== undefined;
   const stepsOf = (all: readonly TracedStep[], chosen: ReadonlySet<TracedStep>): readonly RunStep[] =>
     all.map((one) => {
@@ -92,11 +106,17 @@ export function chooseSteps(
         ...(isNeeded && { notes: ['The run passes if the fault spares this message.'] }),
       };
     });
-  const candidates = rankSteps(view, traced, operations, needed).slice(0, MAX_CANDIDATES);
-  const possible = new Set([...carriers, ...candidates.flat()]);
+  const onWay = new Set(certain.flatMap(({ step }) => nodesIn(step)));
+  const candidates = rankSteps(view, recorded, operations, needed)
+    .filter(
+      (group) => way.steps.length === 0 || group.every(({ step }) => nodesIn(step).every((node) => onWay.has(node))),
+    )
+    .slice(0, MAX_CANDIDATES);
+  const possible = new Set([...certain, ...candidates.flat()]);
   const few = traced.filter((one) => possible.has(one) || isFolded(one));
-  let chosen = new Set([...carriers, ...candidates.slice(0, MIN_GROUPS).flat()]);
-  for (const group of candidates.slice(MIN_GROUPS)) {
+  const forced = way.steps.length > 0 ? 0 : MIN_GROUPS;
+  let chosen = new Set([...certain, ...candidates.slice(0, forced).flat()]);
+  for (const group of candidates.slice(forced)) {
     const more = new Set([...chosen, ...group]);
     if (diagramRows(sequenceWith(stepsOf(few, more))).length <= MAX_ROWS) chosen = more;
   }

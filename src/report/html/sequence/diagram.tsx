@@ -1,14 +1,16 @@
 // The sequence diagram, in SVG. The page's script draws it again when the reader widens it.
 import type { VNode } from 'preact';
-import { clipped, listText } from '../../../history/text/plain-text.ts';
+import { listText } from '../../../history/text/plain-text.ts';
 import { momentText } from '../case/case-view.ts';
 import { type DiagramRow, rowSentence } from './rows.ts';
 import { compareNodes, nodesIn, type StepSequence, type RunStep } from './step.ts';
 
 /** In pixels. The width of a character is an estimate, since the font is the reader's. */
-const SIZE = { width: 1170, gutter: 70, margin: 60, character: 6.7, line: 15, arrow: 24, head: 22 };
-const SPACING = { min: 84, max: 240 };
-const NOTE = { characters: 90, lines: 3 };
+const SIZE = { width: 1170, gutter: 70, margin: 60, narrowMargin: 8, character: 6.7, line: 15, arrow: 24, head: 22 };
+const SPACING = { min: 84, narrowMin: 44, max: 240 };
+/** Below this width, lifelines move closer together, and labels wrap. */
+const NARROW = 700;
+const NOTE = { characters: 90, minCharacters: 20, lines: 3, narrowLines: 7 };
 const COLOURS = 6;
 
 interface Frame {
@@ -22,23 +24,26 @@ interface Placed {
   readonly row: DiagramRow;
   readonly top: number;
   readonly height: number;
-  /** The text of a note or a fault. */
+  readonly isArrow: boolean;
   readonly lines: readonly string[];
 }
 
 export function Diagram({
   sequence,
   rows,
+  room = SIZE.width,
 }: {
   readonly sequence: StepSequence;
   readonly rows: readonly DiagramRow[];
+  /** The available width, in pixels. */
+  readonly room?: number;
 }): VNode {
   const drawn = rows.filter(({ isFold }) => isFold !== true).flatMap(({ steps }) => steps);
   const nodes = lifelinesOf(drawn, sequence.clients);
-  const frame = frameOf(nodes, drawn);
+  const frame = frameOf(nodes, drawn, Math.min(room, SIZE.width));
   const placed = place(rows, frame);
   const height = (placed.at(-1)?.top ?? 0) + (placed.at(-1)?.height ?? 0) + 4;
-  const middleOf = ({ top, height: own, lines }: Placed): number => top + (lines.length > 0 ? own / 2 : SIZE.arrow - 5);
+  const middleOf = (one: Placed): number => one.top + (one.isArrow ? arrowY(one) : one.height / 2);
   const yOf = (nanos: number): number => placed.find(({ row }) => row.steps[0].nanos >= nanos)?.top ?? height;
   const rowWith = (type: RunStep['type'], operation: number): Placed | undefined =>
     placed.find(({ row }) => row.steps.some((step) => step.type === type && step.operation === operation));
@@ -85,14 +90,15 @@ function lifelinesOf(steps: readonly RunStep[], clients: readonly string[]): rea
   return nodes.toSorted((a, b) => rankOf(a) - rankOf(b) || compareNodes(a, b));
 }
 
-function frameOf(nodes: readonly string[], steps: readonly RunStep[]): Frame {
-  const left = SIZE.gutter + SIZE.margin;
+function frameOf(nodes: readonly string[], steps: readonly RunStep[], room: number): Frame {
+  const [margin, minSpacing] = room < NARROW ? [SIZE.narrowMargin, SPACING.narrowMin] : [SIZE.margin, SPACING.min];
+  const left = SIZE.gutter + margin;
   const gaps = Math.max(1, nodes.length - 1);
-  const longest = Math.max(SPACING.min, ...nodes.map(({ length }) => (length + 3) * (SIZE.character + 1)));
-  const spacing = Math.round(Math.max(longest, Math.min(SPACING.max, (SIZE.width - left - 2 * SIZE.margin) / gaps)));
+  const longest = Math.max(minSpacing, ...nodes.map(({ length }) => (length + 3) * (SIZE.character + 1)));
+  const spacing = Math.floor(Math.max(longest, Math.min(SPACING.max, (room - left - 2 * margin) / gaps)));
   const operations = steps.filter(({ type }) => type === 'invocation').map(({ operation }) => operation);
   return {
-    width: Math.max(SIZE.width, left + gaps * spacing + SIZE.margin),
+    width: Math.max(room, left + gaps * spacing + margin),
     xOf: (node) => left + nodes.indexOf(node) * spacing,
     colourOf: (operation) => (operations.includes(operation) ? `hue-${operations.indexOf(operation) % COLOURS}` : ''),
   };
@@ -104,11 +110,14 @@ function place(rows: readonly DiagramRow[], { width }: Frame): readonly Placed[]
     const top = bottom;
     const [{ type }] = row.steps;
     const isArrow = row.isFold !== true && row.steps.some(({ from, node: to }) => from !== undefined && from !== to);
-    const text = prefixOf(row) + rowSentence(row);
-    const characters = type === 'fault' ? (width - 2 * SIZE.gutter) / SIZE.character : NOTE.characters;
-    const lines = isArrow ? [] : wrapped(text, Math.floor(characters));
-    bottom += isArrow ? SIZE.arrow + (row.answer === undefined ? 0 : 4) : lines.length * SIZE.line + 7;
-    return { row, top, height: bottom - top, lines };
+    const text = (isArrow ? '' : prefixOf(row)) + rowSentence(row);
+    const fitting = Math.floor((width - SIZE.gutter - 14 - widthOf('', row)) / characterWidthOf(row));
+    const characters = isArrow || type === 'fault' ? fitting : Math.min(fitting, NOTE.characters);
+    const maxLines = width < NARROW ? NOTE.narrowLines : isArrow ? 1 : NOTE.lines;
+    const lines = wrapped(text, Math.max(NOTE.minCharacters, characters), maxLines);
+    const height = lines.length * SIZE.line + (isArrow ? SIZE.arrow - SIZE.line : 7);
+    bottom += height + (row.answer === undefined ? 0 : 4);
+    return { row, top, height: bottom - top, isArrow, lines };
   });
 }
 
@@ -123,10 +132,10 @@ function prefixOf({ steps, isFold }: DiagramRow): string {
   return nodes.size > 1 ? `Each of ${listText([...nodes])} ` : `${node} `;
 }
 
-function wrapped(text: string, width: number): readonly string[] {
+function wrapped(text: string, width: number, maxLines: number): readonly string[] {
   const lines = text.match(new RegExp(`\\S.{0,${width - 1}}(?=\\s|$)|\\S{${width}}`, 'gu')) ?? [''];
-  if (lines.length <= NOTE.lines) return lines;
-  return [...lines.slice(0, NOTE.lines - 1), `${lines[NOTE.lines - 1]} …`];
+  if (lines.length <= maxLines) return lines;
+  return [...lines.slice(0, maxLines - 1), `${lines[maxLines - 1]} …`];
 }
 
 interface RowProps {
@@ -136,10 +145,10 @@ interface RowProps {
 }
 
 function RowView({ placed, frame, time }: RowProps): VNode {
-  const { row, top, height, lines } = placed;
+  const { row, top, height, isArrow } = placed;
   const [first] = row.steps;
   const tone = row.steps.some(({ isViolation }) => isViolation) ? 'violation' : frame.colourOf(first.operation);
-  const kind = row.isFold === true ? 'folded' : `${first.type} ${tone}`;
+  const kind = row.isFold === true ? 'folded' : `${first.type} ${first.isFinding === true ? 'finding' : tone}`;
   const message = row.steps.find(({ type }) => type === 'message');
   const who = row.isFold === true ? '' : nodesIn(message ?? first).join(' to ');
   return (
@@ -153,7 +162,7 @@ function RowView({ placed, frame, time }: RowProps): VNode {
       <text class="time" y={SIZE.line}>
         {time}
       </text>
-      {lines.length > 0 ? <Box placed={placed} frame={frame} /> : <Arrows row={row} frame={frame} />}
+      {isArrow ? <Arrows placed={placed} frame={frame} /> : <Box placed={placed} frame={frame} />}
     </g>
   );
 }
@@ -172,13 +181,29 @@ function Links({ row }: { readonly row: DiagramRow }): VNode {
   );
 }
 
+/** The changed code that a row has run. For a file operation, the line that made it. */
+function codeOf({ steps, isFold }: DiagramRow): string {
+  const changed = steps.find(({ changedCode }) => changedCode !== undefined)?.changedCode;
+  const code = changed ?? (steps[0].type === 'write' && steps[0].json === undefined ? steps[0].source : undefined);
+  return code === undefined || isFold === true ? '' : `  [${code}]`;
+}
+
+function Code({ row }: { readonly row: DiagramRow }): VNode | null {
+  return codeOf(row) === '' ? null : <tspan class="code">{codeOf(row)}</tspan>;
+}
+
 function linksOf({ steps }: DiagramRow): readonly NonNullable<RunStep['link']>[] {
   return [...new Map(steps.flatMap(({ link }) => (link === undefined ? [] : [[link.href, link] as const]))).values()];
 }
 
 function widthOf(text: string, row: DiagramRow): number {
-  const length = text.length + linksOf(row).reduce((sum, link) => sum + link.text.length + 1.5, 0);
-  return Math.ceil(length * SIZE.character * (row.steps.some(({ isViolation }) => isViolation) ? 1.12 : 1));
+  const length = text.length + codeOf(row).length + linksOf(row).reduce((sum, link) => sum + link.text.length + 1.5, 0);
+  return Math.ceil(length * characterWidthOf(row));
+}
+
+function characterWidthOf({ steps }: DiagramRow): number {
+  const isBold = steps.some(({ isViolation, isFinding }) => isViolation === true || isFinding === true);
+  return SIZE.character * (isBold ? 1.12 : 1);
 }
 
 function Box({ placed: { row, height, lines }, frame }: Omit<RowProps, 'time'>): VNode {
@@ -198,13 +223,19 @@ function Box({ placed: { row, height, lines }, frame }: Omit<RowProps, 'time'>):
         <text key={i} x={isFault ? x + 7 : x + width / 2} y={SIZE.line * (i + 1)}>
           {i === 0 && <Links row={row} />}
           {line}
+          {i === lines.length - 1 && <Code row={row} />}
         </text>
       ))}
     </>
   );
 }
 
-function Arrows({ row, frame }: { readonly row: DiagramRow; readonly frame: Frame }): VNode {
+function arrowY({ lines }: Placed): number {
+  return SIZE.arrow - 5 + (lines.length - 1) * SIZE.line;
+}
+
+function Arrows({ placed, frame }: Omit<RowProps, 'time'>): VNode {
+  const { row, lines } = placed;
   const messages = row.steps.filter(({ type }) => type === 'message');
   const isAnswer = ({ replyTo }: RunStep): boolean => row.answer !== undefined && replyTo !== undefined;
   const pathsOf = (steps: readonly RunStep[], y: number): readonly VNode[] => {
@@ -216,22 +247,28 @@ function Arrows({ row, frame }: { readonly row: DiagramRow; readonly frame: Fram
       <path key="tip" class={steps[0]?.fate === 'lost' ? 'cross' : 'tip'} d={joined('tip')} />,
     ];
   };
-  const room = Math.floor((frame.width - 2 * SIZE.gutter) / SIZE.character);
-  const text = clipped(rowSentence(row), room);
   const left = Math.min(...messages.flatMap(nodesIn).map(frame.xOf)) + 10;
   // Capitals are wider than the estimate, so a label that comes near the edge ends there.
-  const fits = left + 1.15 * widthOf(text, row) <= frame.width;
+  const fits = lines.every((line) => left + 1.15 * widthOf(line, row) <= frame.width);
   return (
     <>
       {pathsOf(
         messages.filter((step) => !isAnswer(step)),
-        SIZE.arrow - 5,
+        arrowY(placed),
       )}
-      {row.answer !== undefined && pathsOf(messages.filter(isAnswer), SIZE.arrow + 1)}
-      <text class={fits ? 'label' : 'label end'} x={fits ? left : frame.width - 2} y={SIZE.line - 1}>
-        <Links row={row} />
-        {text}
-      </text>
+      {row.answer !== undefined && pathsOf(messages.filter(isAnswer), arrowY(placed) + 6)}
+      {lines.map((line, i) => (
+        <text
+          key={i}
+          class={fits ? 'label' : 'label end'}
+          x={fits ? left : frame.width - 2}
+          y={SIZE.line * (i + 1) - 1}
+        >
+          {i === 0 && <Links row={row} />}
+          {line}
+          {i === lines.length - 1 && <Code row={row} />}
+        </text>
+      ))}
     </>
   );
 }

@@ -5,6 +5,7 @@ import { hasEffect, serverStateOf } from '../../../history/fault-effects.ts';
 import { type FaultInterval, recordedGrudge } from '../../../history/fault-intervals.ts';
 import { isNemesis } from '../../../history/fault-names.ts';
 import type { Invocation } from '../../../history/history.ts';
+import { lostChangesOf } from '../../../history/lost-changes.ts';
 import { disagreementIn, ELECTED, isElection } from '../../../history/observations.ts';
 import type { Operation } from '../../../history/operation.generated.ts';
 import { describeExit } from '../../../history/text/exit.ts';
@@ -41,7 +42,9 @@ export function shownOperations(view: CaseView): readonly Invocation[] {
   const isSymptom = uncitedCauses(view).length > 0;
   if (related.length <= (isSymptom ? MAX.related : MAX.stage)) return [...cited, ...related];
   const others = unrelatedOperations(view);
-  return [...cited, ...related.filter((one) => isSymptom && !others.includes(one)).slice(-MAX.related)];
+  // In a small, minimal case, each operation on a cited key has a part in the violation.
+  const hasPart = isSymptom || (view.failure?.shrunk?.end === 'minimal' && related.length <= MAX.related);
+  return [...cited, ...related.filter((one) => hasPart && !others.includes(one)).slice(-MAX.related)];
 }
 
 /** The entries of servers that the violation cites, the first broken invariant, and the last exits. */
@@ -63,7 +66,8 @@ function ends<T>(items: readonly T[], max: number): readonly T[] {
 export function operationSteps(view: CaseView, invocation: Invocation): readonly RunStep[] {
   const { wording, witness, citations } = view;
   const { invoke, completion } = invocation;
-  const transaction = witness?.anomaly.parts.find(
+  const parts = [...(witness?.anomaly.parts ?? []), ...(witness?.anomaly.headline?.parts ?? [])];
+  const transaction = parts.find(
     (part) => part.kind === 'transaction' && citations.firstIndexOf(part.index) === invoke.index,
   );
   const name = transaction === undefined ? '' : `${formatPart(transaction)}: `;
@@ -146,10 +150,16 @@ function isCited({ citations }: CaseView, { start, stop }: FaultInterval): boole
 export function shownFaults(view: CaseView): readonly FaultInterval[] {
   const causes = causesOf(view);
   const untested = untestedFaults(view).filter(({ fromNanos }) => fromNanos < causes.at(-1)!.toNanos);
+  const losses = new Set(lostChangesOf(view.history).map(({ nanos }) => nanos));
   const during = untested.filter((fault) => causes.some((cause) => overlaps(fault, cause)));
+  // A power loss destroys a write long after it was made.
+  const destructive = untestedFaults(view).filter(
+    ({ fromNanos }) => losses.has(fromNanos) && fromNanos > causes[0]!.fromNanos,
+  );
+  const likely = during.length > 0 ? during.slice(0, MAX.untestedFaults) : untested.slice(-2);
   return [
     ...new Set([...ends(requiredFaults(view), MAX.faults), ...view.faults.filter((fault) => isCited(view, fault))]),
-    ...(during.length > 0 ? during.slice(0, MAX.untestedFaults) : untested.slice(-2)),
+    ...new Set([...likely, ...destructive.slice(0, MAX.untestedFaults)]),
   ];
 }
 

@@ -9,10 +9,10 @@ import {
 import { type Fields, found, isFields } from '../../../history/text/values.ts';
 import type { RunStep, StepSequence } from './step.ts';
 
-const MAX_VALUES = 2;
+/** A label has more room for the message of real code, whose kind has no description. */
+const LIMITS = { model: { values: 2, length: 46 }, real: { values: 4, length: 60 } };
 /** A value with a lower score is shown only if there is no other. */
 const MIN_SCORE = 0.9;
-const MAX_VALUES_LENGTH = 46;
 const MAX_LISTED = 3;
 const MAX_VALUE_LENGTH = 28;
 /** Fields whose value says what a record is. */
@@ -31,7 +31,7 @@ interface Value {
 }
 
 /** The text of a step, with the few values of its content that are most likely to matter. */
-export function stepLabel({ type, text, json, replyTo }: RunStep, context: Context): string {
+export function stepLabel({ type, text, json, wholeText, replyTo }: RunStep, context: Context): string {
   const content: unknown = json === undefined ? undefined : JSON.parse(json);
   // The text of a model's request is its kind, or a better name for that.
   if (type === 'message' && replyTo === undefined && isFields(content)) Object.assign(content, { kind: undefined });
@@ -45,9 +45,10 @@ export function stepLabel({ type, text, json, replyTo }: RunStep, context: Conte
       .slice(0, 1)
       .map((value) => value.text),
   );
-  const max = kept.size + MAX_VALUES;
+  const limits = type === 'message' && wholeText !== undefined ? LIMITS.real : LIMITS.model;
+  const max = kept.size + limits.values;
   for (const value of ranked) {
-    const fits = kept.size < max && [...kept, value.text].join().length <= MAX_VALUES_LENGTH;
+    const fits = kept.size < max && [...kept, value.text].join().length <= limits.length;
     if ((fits && value.score >= MIN_SCORE) || kept.size === 0) kept.add(value.text);
   }
   const inOrder = [...new Set(values.map((value) => value.text))].filter((one) => kept.has(one));

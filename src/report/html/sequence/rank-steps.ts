@@ -9,7 +9,7 @@ import type { CaseView } from '../case/case-view.ts';
 import { namedIn } from '../case/relevant.ts';
 import { lastObservation, shownObservations } from './history-steps.ts';
 import { nodesIn, type RunStep } from './step.ts';
-import { contentJson, type TracedStep } from './traced-steps.ts';
+import { contentJson, KEEP_ALIVE, type TracedStep } from './traced-steps.ts';
 
 /** A step with a lower score is not worth a row, even in a short diagram. */
 const MIN_SCORE = 0.8;
@@ -54,7 +54,7 @@ export function rankSteps(
 ): readonly (readonly TracedStep[])[] {
   const subjectOf = subjects(view, all, operations);
   const actionOf = actions(all);
-  const triggers = triggersOf(view, all);
+  const triggers = triggersOf(view, all).union(decidingMessages(view, all));
   const brokenNanos = view.history.operations.find(isBrokenInvariant)?.time ?? Infinity;
   const seenNanos = lastObservation(view)?.time ?? Infinity;
   const weightOf = (one: TracedStep): number => {
@@ -96,7 +96,14 @@ export function rankSteps(
   return scored
     .filter(({ score }) => score >= Math.max(MIN_SCORE, MIN_SHARE * best))
     .sort((a, b) => b.score - a.score)
-    .map(({ group }) => group.filter((one) => one.step.type !== 'write' || weightOf(one) >= MIN_SCORE));
+    .map(({ group }) =>
+      group.filter((one) => !isBareAnswer(one) && (one.step.type !== 'write' || weightOf(one) >= MIN_SCORE)),
+    );
+}
+
+/** Whether a step is a program's reply that has only a type, and arrives as usual. */
+function isBareAnswer({ step: { replyTo, json, wholeText, fate } }: TracedStep): boolean {
+  return replyTo !== undefined && wholeText !== undefined && fate === undefined && json === '{}';
 }
 
 /** The ids of the messages that led to the observations. For a commit, the last one that its server had received. */
@@ -111,6 +118,54 @@ function triggersOf(view: CaseView, all: readonly TracedStep[]): ReadonlySet<num
     return [lastAt(entry.process, entry.time), lastAt(earlier.server, earlier.micros * NANOS_PER_MICRO)];
   });
   return new Set(ids.filter((id) => id !== undefined));
+}
+
+/**
+ * The ids of the messages on which a wrong decision rests: the last from each peer that the deciding server had handled.
+ * The decisions are the first commit of a disputed entry, and the failure of a cited operation.
+ */
+function decidingMessages(view: CaseView, all: readonly TracedStep[]): ReadonlySet<number | undefined> {
+  const handled = all.map(({ step }) => step).filter(({ id, fate }) => id !== undefined && fate !== 'lost');
+  const lastOfEach = (messages: readonly RunStep[], server: unknown, endNanos: number): readonly RunStep[] => {
+    const earlier = messages.filter(({ node, nanos }) => node === server && nanos <= endNanos);
+    const alike = earlier.filter(({ text }) => text === earlier.at(-1)!.text);
+    return [...new Map(alike.map((step) => [step.from, step])).values()];
+  };
+  const ofFailures = mainOperations(view).flatMap(({ invoke, outcome }) => {
+    const own = outcome === 'fail' ? handled.filter(({ operation }) => operation === invoke.index) : [];
+    const answer = own.findLast(({ node }) => node === view.wording.client(invoke.process));
+    return answer === undefined ? [] : lastOfEach(own, answer.from, answer.sentNanos!);
+  });
+  const ofCommits = shownObservations(view).flatMap((entry) => {
+    const earlier = disagreementIn(entry)?.earlier;
+    return earlier === undefined ? [] : lastOfEach(handled, earlier.server, earlier.micros * NANOS_PER_MICRO);
+  });
+  return new Set([...ofFailures, ...ofCommits].map(({ id }) => id));
+}
+
+/**
+ * Finds the requests of a program in which one operation acts on another: they have a number, such as a start timestamp,
+ * that the other one used first.
+ */
+function crossings(all: readonly TracedStep[], main: readonly Invocation[]): (step: TracedStep) => boolean {
+  const indices = new Set(main.map(({ invoke }) => invoke.index));
+  const owners = new Map<string, number>();
+  const found = all.filter(({ step: { json = '', wholeText, replyTo, operation } }) => {
+    if (wholeText === undefined || replyTo !== undefined || !indices.has(operation)) return false;
+    const numbers = json.match(/"(?!key")\w+":\d+/g) ?? [];
+    return numbers.map((number) => owners.getOrInsert(number, operation)).some((owner) => owner !== operation);
+  });
+  const crossing = new Set(found);
+  return (one) => crossing.has(one);
+}
+
+/** Finds the messages whose field `key` is a key that the violation names, and their replies. */
+function onNamedKeys({ witness }: CaseView, all: readonly TracedStep[]): (step: TracedStep) => boolean {
+  const named = witness?.anomaly.parts.flatMap((part) => (part.kind === 'key' ? [JSON.stringify(part.key)] : [])) ?? [];
+  const hasKey = ({ json = '' }: RunStep): boolean =>
+    named.some((key) => [',', '}'].some((end) => json.includes(`"key":${key}${end}`)));
+  const ids = new Set(all.flatMap(({ step }) => (step.id !== undefined && hasKey(step) ? step.id : [])));
+  return ({ step }) => ids.has(step.replyTo ?? step.id ?? -1);
 }
 
 /** How likely it is that a step is about the violation, from 0 to about 2. */
@@ -128,9 +183,16 @@ function subjects(
   const elections = history.observations(ELECTED);
   const main = mainOperations(view);
   const observers = new Set(shownObservations(view).map(({ process }) => process));
+  const isOnKey = onNamedKeys(view, all);
+  const hasKeyStory = all.some(isOnKey);
+  const isCrossing = crossings(all, main);
+  const headlined = namedIn(view, view.witness?.anomaly.headline?.parts ?? []);
   const subjectOf = (one: TracedStep): number => {
     const { nanos, fate } = one.step;
     const cause = causeOf(one.step, operations);
+    if (one.message?.kind === KEEP_ALIVE || (cause === undefined && one.connection?.change !== undefined)) return 0;
+    if (cause !== undefined && (isOnKey(one) || isCrossing(one))) return headlined.has(cause.invoke.index) ? 3 : 2;
+    if (cause !== undefined && hasKeyStory && one.step.json?.includes('"key":') === true) return 0.5;
     if (cause !== undefined && main.includes(cause)) return 1 + mentionOf(one);
     // An operation that is only cited in passing has seen the violation. One that isn't cited has led to it.
     if (cause !== undefined) return citations.of(cause.invoke) === undefined ? 0.35 + mentionOf(one) : 0.3;
@@ -189,6 +251,8 @@ function actions(all: readonly TracedStep[]): (step: TracedStep) => number {
     const [first, last] = [twins[0]!.step, twins.at(-1)!.step];
     if (step.type === 'note') return 3;
     if (step.isLoss === true) return 5;
+    // The size and offset of a write to a file say little.
+    if (one.kind === 'file') return 1;
     // Another server's copy of a record says less than the original, unless the same server writes it again.
     if (step.type === 'write') return step === first ? 2.2 : step.node === first.node && step === last ? 2.2 : 0.8;
     if (step.fate === 'lost') return step.sentNanos !== first.sentNanos ? 0.8 : step.replyTo === undefined ? 2.5 : 3.5;

@@ -39,8 +39,9 @@ export function diagramRows(sequence: StepSequence, isWide = false): readonly Di
   );
 }
 
-function remarkOn({ fate, isRetry, nanos, sentNanos = nanos }: RunStep): string {
+function remarkOn({ fate, isRetry, isJoined, nanos, sentNanos = nanos }: RunStep): string {
   const remarks = isRetry === true ? ['again'] : [];
+  if (isJoined === true) remarks.push('in the same packet as the previous message');
   if (fate === 'lost') remarks.push('lost');
   if (fate === 'copy') remarks.push('another copy');
   if (fate === 'late') remarks.push(`sent ${durationText((nanos - sentNanos) / NANOS_PER_MICRO)} earlier`);

@@ -29,9 +29,11 @@ export function SequenceSection({
   const nodes = new Set(chosen.flatMap(nodesIn));
   const drawn = shownFaults(view);
   const hiddenFaults = requiredFaults(view).filter((fault) => !drawn.includes(fault));
+  const elections = chosen.filter(({ type }) => type === 'election').length;
   const remarks = [
     sequence.messages > 0 && `${countText(messages)} of ${countOf(sequence.messages, 'message')} chosen`,
-    (sequence.leaders.length > 0 || chosen.some(({ type }) => type === 'election')) && '★ elected leader',
+    elections < sequence.elections && `${elections} of ${countOf(sequence.elections, 'election')}`,
+    (sequence.leaders.length > 0 || elections > 0) && '★ elected leader',
     sequence.outages.some(({ node, state }) => state !== 'cut off' && nodes.has(node)) && 'hatched: down or paused',
     hiddenFaults.length > 0 && `${countOf(hiddenFaults.length, 'more required fault')} below`,
     omitted.length > 0 && `${countOf(omitted.length, 'more operation')} in the table below`,
@@ -43,7 +45,7 @@ export function SequenceSection({
         <Diagram sequence={sequence} rows={rows} />
       </div>
       <p id="sequence-tools" class="caption">
-        {remarks.filter(Boolean).join(' · ')}
+        <span>{remarks.filter(Boolean).join(' · ')}</span>
       </p>
       <aside id="step-details" class="pin step-details" aria-label="The selected step" aria-live="polite" hidden />
     </section>

@@ -21,6 +21,10 @@ export interface RunStep {
   /** Its name on the rest of the page, such as a letter or the number of a fault. */
   readonly link?: { readonly text: string; readonly href: string } | undefined;
   readonly isViolation?: boolean;
+  /** For a note: whether it says where the way of a missing value ended. */
+  readonly isFinding?: boolean;
+  /** Such as `n2 runs Replica.merge`, if a method that a variant replaces ran in this step. */
+  readonly changedCode?: string | undefined;
   /** Sentences for its details, such as why the failure needs it. */
   readonly notes?: readonly string[];
   /** A `chosen` step is always drawn, and a `folded` one is counted. */
@@ -38,6 +42,8 @@ export interface RunStep {
   readonly isRetry?: boolean;
   /** Whether it takes an operation from its client to the system, and so can have the operation's label. */
   readonly isCarrier?: boolean;
+  /** Whether it shares a packet with the previous message. */
+  readonly isJoined?: boolean;
   /** For a write: whether it removes records. */
   readonly isLoss?: boolean;
 }
@@ -57,6 +63,8 @@ export interface StepSequence {
   /** The number of messages until the last step. A long run has more than `steps`. */
   readonly messages: number;
   readonly clients: readonly string[];
+  /** The number of elections in the time and the groups of the chosen steps. */
+  readonly elections: number;
   /** The servers that lead a group throughout. */
   readonly leaders: readonly string[];
   readonly outages: readonly Downtime[];
@@ -65,6 +73,8 @@ export interface StepSequence {
   /** The units that the system declares for its fields, if its clocks are simulated. */
   readonly units?: Units | undefined;
   readonly isTimed: boolean;
+  /** The line of real code at which the way of a missing value ends, and what it did. */
+  readonly where?: { readonly place: string; readonly text: string } | undefined;
   /** The times at which `states` is exact, in microseconds. */
   readonly watched?: readonly number[];
   readonly states?: readonly StateChange[];

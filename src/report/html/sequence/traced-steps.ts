@@ -9,8 +9,14 @@ import type { RunStep } from './step.ts';
 
 /** A late message takes this much longer than the fastest one on its link, and three times as long as most. */
 const LATE_MICROS = 10_000;
-/** Connections open and close without a word. */
-const SILENT_KINDS: ReadonlySet<string> = new Set(['connect', 'accept', 'close']);
+/** The kind of a WebSocket's pings and pongs. */
+export const KEEP_ALIVE = 'keep-alive';
+/** The segments without data that are drawn. A request to connect is not, since its answer says more. */
+const SEGMENT_TEXTS: Readonly<Record<string, string>> = {
+  accept: 'accepts a connection',
+  close: 'closes the connection',
+  reset: 'resets the connection',
+};
 const GUESSED = 'Its operation is a guess, based on timing.';
 /** JSON by itself, or after the first line of HTTP or the port of a datagram. */
 const JSON_TAIL = /^((?:[A-Z]+ \/|\d{3} |UDP )[^{]*|)(\{".*)$/s;
@@ -26,18 +32,106 @@ export interface TracedStep {
   readonly content: string;
   readonly message?: TracedMessage;
   readonly isReleased?: boolean;
+  /** For a note about a connection: the host at its other end. */
+  readonly peer?: string;
+  readonly connection?: {
+    readonly id: string;
+    readonly change?: 'open' | 'end';
+    /** The hosts at which it ends with this step. */
+    readonly endsAt?: readonly string[];
+  };
 }
 
 /** The steps of a trace up to a time, in the order of time. */
-export function tracedSteps(trace: TracedRun, endNanos: number): readonly TracedStep[] {
+export function tracedSteps(
+  trace: TracedRun,
+  endNanos: number,
+  clients: readonly string[] = [],
+): readonly TracedStep[] {
   const isInTime = (micros: number): boolean => micros * NANOS_PER_MICRO <= endNanos;
-  const messages = trace.messages.filter(({ kind, sentMicros }) => isInTime(sentMicros) && !SILENT_KINDS.has(kind));
+  const messages = withoutIdleSegments(trace.messages, clients).filter(({ sentMicros }) => isInTime(sentMicros));
   const writes = (trace.writes ?? []).filter(({ micros }) => isInTime(micros));
   const annotations = trace.annotations.filter(({ micros }) => isInTime(micros));
   // At equal times, a message comes before its effects.
-  return [...messageSteps(messages), ...annotations.flatMap(annotationSteps), ...writes.flatMap(writeSteps)]
+  return [
+    ...messageSteps(withOperations(messages)),
+    ...annotations.flatMap(annotationSteps),
+    ...abortSteps(annotations, messages, clients),
+    ...writes.flatMap(writeSteps),
+  ]
     .filter(({ step }) => step.nanos <= endNanos)
     .sort((a, b) => a.step.nanos - b.step.nanos);
+}
+
+/** Leaves out refused connections, and those of clients as they open and close, which they do all the time. */
+function withoutIdleSegments(messages: readonly TracedMessage[], clients: readonly string[]): readonly TracedMessage[] {
+  const connectionsWith = (wanted: string): ReadonlySet<string | undefined> =>
+    new Set(messages.filter(({ kind }) => kind === wanted).map(({ connection }) => connection));
+  const refused = connectionsWith('connect').difference(connectionsWith('accept'));
+  return messages.filter(({ connection, kind, text, from, to, operation }) => {
+    if (connection === undefined || text !== undefined) return true;
+    if (clients.includes(from) || clients.includes(to)) return kind === 'reset' && operation >= 0;
+    return kind !== 'connect' && !refused.has(connection);
+  });
+}
+
+/**
+ * The kernel loses track of an operation while a program waits for its disk. Such a message belongs to the operation of
+ * its request or its trigger, or else to that of a reply that leaves with it.
+ */
+function withOperations(messages: readonly TracedMessage[]): readonly TracedMessage[] {
+  const together = Map.groupBy(messages, ({ from, sentMicros }) => `${from} ${sentMicros}`);
+  const operations = new Map<number | undefined, number>();
+  return messages.map((message) => {
+    const { id, from, sentMicros, text, replyTo, trigger, connection } = message;
+    const isKnown = message.operation >= 0 || text === undefined || connection !== undefined;
+    const causes = isKnown
+      ? []
+      : [replyTo, trigger, ...together.get(`${from} ${sentMicros}`)!.map((one) => one.replyTo)];
+    const operation = causes.map((cause) => operations.get(cause)).find(Number.isInteger) ?? message.operation;
+    if (id !== undefined && operation >= 0) operations.set(id, operation);
+    return isKnown ? message : { ...message, operation };
+  });
+}
+
+/** The connections between servers that end at one host without a segment, as in a power loss or a timeout. */
+function abortSteps(
+  annotations: readonly TracedAnnotation[],
+  messages: readonly TracedMessage[],
+  clients: readonly string[],
+): readonly TracedStep[] {
+  const resets = new Set(
+    messages
+      .filter(({ kind }) => kind === 'reset')
+      .flatMap(({ connection, sentMicros, arrivals }) =>
+        [sentMicros, arrivals[0]?.micros].map((at) => `${connection} ${at}`),
+      ),
+  );
+  const aborts = annotations
+    .filter(({ name }) => name === 'aborted')
+    .map(({ micros, node, value }) => ({
+      micros,
+      node,
+      ...(JSON.parse(value) as { connection: string; peer: string; code?: string }),
+    }));
+  const ends = Map.groupBy(aborts, ({ connection }) => connection);
+  return aborts.flatMap(({ micros, node, connection: id, peer, code }) => {
+    if (resets.has(`${id} ${micros}`) || clients.includes(node) || clients.includes(peer)) return [];
+    const isHalfOpen = !ends.get(id)!.some((other) => other.node === peer && other.micros <= micros);
+    const text = `loses its connection to ${peer}${code ? ` (${code})` : ''}${isHalfOpen ? `, and ${peer} is not told` : ''}`;
+    const step = { type: 'note', nanos: micros * NANOS_PER_MICRO + 1, node, text, operation: -1 } as const;
+    return { step, kind: 'aborted', content: text, peer, connection: { id, change: 'end', endsAt: [node] } } as const;
+  });
+}
+
+function connectionOf(
+  { connection: id, kind, from, to }: TracedMessage,
+  isLost: boolean,
+): Pick<TracedStep, 'connection'> {
+  if (id === undefined) return {};
+  if (kind === 'accept') return { connection: { id, change: 'open' } };
+  if (kind !== 'close' && kind !== 'reset') return { connection: { id } };
+  return { connection: { id, change: 'end', endsAt: isLost ? [from] : [from, to] } };
 }
 
 function messageSteps(messages: readonly TracedMessage[]): readonly TracedStep[] {
@@ -53,7 +147,7 @@ function messageSteps(messages: readonly TracedMessage[]): readonly TracedStep[]
   const calls = new Set(messages.filter(({ id }) => answered.has(id)).map(({ kind }) => kind));
   const firstSent = new Map<string, number>();
 
-  return messages.flatMap((message): readonly TracedStep[] => {
+  return messages.flatMap((message, i): readonly TracedStep[] => {
     const { id, from, to, sentMicros, operation, replyTo, source, trigger, arrivals, copies } = message;
     const { text, json } = contentOf(message);
     const content = `${text} ${withoutClocks(json)}`;
@@ -62,10 +156,15 @@ function messageSteps(messages: readonly TracedMessage[]): readonly TracedStep[]
     const isRetry = operation >= 0 && calls.has(message.kind) && firstSent.get(request)! < sentMicros;
     const sentNanos = sentMicros * NANOS_PER_MICRO;
     const shared = { id, from, node: to, sentNanos, text, json, operation, replyTo, source, trigger, isRetry };
-    const details = { wholeText: message.text, ...(message.isGuessed && { notes: [GUESSED] }) };
+    const isJoined = id !== undefined && id === messages[i - 1]?.id;
+    const details = {
+      wholeText: message.text,
+      ...(isJoined && { isJoined }),
+      ...(message.isGuessed && { notes: [GUESSED] }),
+    };
     const stepAt = (nanos: number, fate: RunStep['fate'], isReleased = false): TracedStep => {
       const step = { ...shared, ...details, type: 'message', nanos, fate } as const;
-      return { step, kind: patternOf(text), content, message, isReleased };
+      return { step, kind: patternOf(text), content, message, isReleased, ...connectionOf(message, fate === 'lost') };
     };
     const delivered = arrivals.filter(({ isLost }) => !isLost);
     if (delivered.length === 0) {
@@ -81,7 +180,8 @@ function messageSteps(messages: readonly TracedMessage[]): readonly TracedStep[]
 }
 
 /** A model's message has a kind and a body. That of a real program is text, which may end in JSON. */
-function contentOf({ kind, body, text, calls, replyTo }: TracedMessage): Pick<RunStep, 'text' | 'json'> {
+function contentOf({ kind, body, text, calls, replyTo, connection }: TracedMessage): Pick<RunStep, 'text' | 'json'> {
+  if (connection !== undefined && text === undefined) return { text: SEGMENT_TEXTS[kind]! };
   if (text === undefined || body !== undefined)
     return { text: kind === 'reply' && replyTo !== undefined ? '' : kind, json: contentJson(body) };
   const [, head = '', tail] = JSON_TAIL.exec(text) ?? [];
@@ -133,7 +233,8 @@ function annotationSteps({ name, value, micros, node, operation, trigger }: Trac
   const text = name === 'state' ? `holds ${briefValue(fields['value'])} for ${shown(fields['key'])}` : fields['text'];
   if (typeof text !== 'string') return [];
   const type = name === 'state' || name === 'file' ? 'write' : 'note';
-  const step = { type, nanos: micros * NANOS_PER_MICRO, node, text, operation, trigger } as const;
+  const source = name === 'file' ? (fields['source'] as string | undefined) : undefined;
+  const step = { type, nanos: micros * NANOS_PER_MICRO, node, text, operation, trigger, source } as const;
   return [{ step, kind: type === 'write' ? name : patternOf(text), content: text }];
 }
 

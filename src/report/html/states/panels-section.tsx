@@ -21,6 +21,7 @@ export function PanelsSection({ of, sequence }: { readonly of: Panels; readonly 
   const field = counterWords(scalarsOf(entry)[0]?.field ?? '');
   const remarks = [
     log !== undefined && `each cell is an entry of ${log}${field && `, with its ${field}`}`,
+    (of.lastPosition ?? 0) > (positions.at(-1) ?? Infinity) && `the longest log goes on to position ${of.lastPosition}`,
     log !== undefined && of.isViolation && 'a thick border marks the two commits',
     panels.some(({ election }) => election !== undefined) && '★ last elected',
   ];

@@ -2,15 +2,17 @@
 import { isBrokenInvariant } from '../../../checkers/core/implicit-guarantees.ts';
 import { disagreementIn } from '../../../history/observations.ts';
 import type { Operation } from '../../../history/operation.generated.ts';
-import { listText } from '../../../history/text/plain-text.ts';
+import { clipped, listText } from '../../../history/text/plain-text.ts';
 import { NANOS_PER_MICRO } from '../../../support/units.ts';
 import type { CaseView } from '../case/case-view.ts';
 import { electionsOf } from '../sequence/history-steps.ts';
+import { briefValue } from '../sequence/label.ts';
+import { type LocalRead, localReadsOf } from '../sequence/missing-value.ts';
 import { compareNodes, nodesIn, type StepSequence } from '../sequence/step.ts';
 import { LACKING, centreOf, chooseLog, differ, keyColumns, logOf, type StatesAt, plainColumns } from './columns.ts';
 import { outageAt, statesAt } from './states.ts';
 
-const MAX = { panels: 8, panelsWithoutLog: 3, positions: 5, elections: 40 };
+const MAX = { panels: 8, panelsWithoutLog: 3, positions: 5, elections: 40, valueLength: 160 };
 /** With more panels than this, those that leave the central position alone are dropped. */
 const FEW_PANELS = 6;
 /** When to look at the servers, relative to an election. */
@@ -21,6 +23,8 @@ export interface Panels {
   readonly fields: readonly string[];
   readonly log: string | undefined;
   readonly positions: readonly number[];
+  /** The end of the longest log, which may lie beyond `positions`. */
+  readonly lastPosition?: number;
   readonly panels: readonly Panel[];
   /** Whether the divergence is itself the violation. */
   readonly isViolation: boolean;
@@ -92,7 +96,7 @@ export function statePanels(view: CaseView, sequence: StepSequence): Panels | un
   const servers = [...new Set(members)].sort(compareNodes);
   const plain = log !== undefined || disagreement !== undefined ? plainColumns(moments, servers) : [];
   const columns = [...plain, ...keys];
-  if (log === undefined && columns.length === 0) return undefined;
+  if (log === undefined && columns.length === 0) return panelOfReads(view);
 
   const commits: Commit[] = [];
   if (disagreement !== undefined) {
@@ -141,9 +145,34 @@ export function statePanels(view: CaseView, sequence: StepSequence): Panels | un
     fields: columns.map(([name]) => name),
     log,
     positions: indices.map((index) => index + first),
-    panels: shown.map((frame, i) => ({ ...frame, caption: captionOf(frame, shown[i - 1], commits, log) })),
+    lastPosition: Math.max(...logs.map(({ length }) => length)) - 1 + first,
+    panels: shown.map((frame, i) => {
+      const next = groups.flat().find(({ time }) => time - frame.nanos === NANOS_PER_MICRO);
+      const caption = [
+        next && `just before the election of ${next.process}`,
+        captionOf(frame, shown[i - 1], commits, log),
+      ];
+      return { ...frame, caption: caption.filter(Boolean).join(': ') };
+    }),
     isViolation: disagreement !== undefined,
   };
+}
+
+/** For servers that describe no state: the last answer of each to the cited read, if they differ. */
+function panelOfReads(view: CaseView): Panels | undefined {
+  const all = localReadsOf(view);
+  const requestOf = ({ invocation }: LocalRead): string => view.wording.request(invocation);
+  const cited = all.findLast(({ invocation }) => view.citations.of(invocation.invoke) !== undefined);
+  if (cited?.invocation.invoke['final?'] !== true) return undefined;
+  const final = all.filter((read) => read.invocation.invoke['final?'] === true && requestOf(read) === requestOf(cited));
+  const values = new Map(final.map(({ server, invocation }) => [server, invocation.completion!.value]));
+  if (!differ([...values.values()])) return undefined;
+  const rows = [...values.keys()].sort(compareNodes).map((server): ServerRow => {
+    const text = clipped(briefValue(values.get(server)), MAX.valueLength);
+    return { server, outage: undefined, values: [text], entries: [], data: [], commit: undefined };
+  });
+  const panel = { nanos: cited.invocation.invoke.time, rows, election: undefined, caption: 'final reads' };
+  return { fields: [requestOf(cited)], log: undefined, positions: [], panels: [panel], isViolation: false };
 }
 
 /**

@@ -47,7 +47,7 @@ export function formatScore(heading: string, score: Score, system?: System): str
 }
 
 /** Lines for the measures that have a unit, such as messages per operation, unless nothing was measured. */
-export function statisticsOf({ tradeoffs }: Score): readonly string[] {
+function statisticsOf({ tradeoffs }: Score): readonly string[] {
   return tradeoffs
     .filter(({ rate, of }) => rate !== undefined && of > 0)
     .map((measure) => `  ${measure.name}: ${rateText(measure)!}`);
@@ -84,10 +84,14 @@ export function noteLines(notes: readonly string[] = []): readonly string[] {
 function describeMinority(cost: AvailabilityCost, claim: Claim | undefined): readonly string[] {
   if (cost.minorityOperations === 0) return [];
   const exempt = claim?.cap === 'CP' && cost.minorityAnswered > 0;
+  const hasExcused = claim?.cap === 'AP' && cost.minorityAnswered < cost.minorityOperations;
   return [
     `  all requests on a minority side: ${minorityText(cost)} answered`,
     ...(exempt
       ? ['    (unlike the verdict, this counts rejections, reads under a lease, and requests that need no quorum)']
+      : []),
+    ...(hasExcused
+      ? ['    (unlike the verdict, this counts excused requests: no healthy server was in reach, or a fault hit them)']
       : []),
     ...(claim?.scope === undefined ? [] : [`  scope of its CAP choice: ${claim.scope}`]),
   ];

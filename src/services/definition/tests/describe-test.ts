@@ -133,7 +133,9 @@ export function withAllGuarantees(test: ServiceTest): Workload {
   const compared =
     test.replicas === undefined ? [] : [required(replicasAgree(replicaHostsOf(test).length, workload.copies))];
   const isReplicated = test.cap !== undefined || Object.values(test.nodes).some(isCluster);
-  const recovery = isReplicated && compared.length === 0 ? { ...RECOVERY, notes: () => [NOT_COMPARED] } : RECOVERY;
+  // The clients of an AP test read every replica themselves.
+  const isUncompared = isReplicated && compared.length === 0 && test.cap !== 'AP';
+  const recovery = isUncompared ? { ...RECOVERY, notes: () => [NOT_COMPARED] } : RECOVERY;
   if (workload.guarantees.length === 0 && !statesGuarantees)
     return { ...workload, observations, guarantees: [exits, vacuousIf(recovery, () => NO_GUARANTEES), ...compared] };
   const others = askedFor(workload.guarantees, guarantees)
