@@ -171,6 +171,40 @@ describe.skipIf(!HAS_CHROMIUM)(`samples in a browser (skipped where there is no 
     expect(await rows.count()).toBe(few);
   });
 
+  test('at 1,280 by 800, the keys work without a focus, and the selected row is never behind the details', async () => {
+    const page = await visit(LEASES, { isFolded: true, width: 1280, height: 800 });
+    const [selected, details] = [page.locator('.sequence .selected .ground'), page.locator('#step-details')];
+    await page.keyboard.press('ArrowDown');
+    expect(await selected.count()).toBe(1);
+    await page.getByLabel('all messages').check();
+    expect(await page.locator('#sequence-tools').innerText()).not.toContain('chosen');
+    const texts = new Set<string>();
+    for (let i = 0; i < 40; i++) {
+      await page.keyboard.press('ArrowDown');
+      const [row, panel] = [(await selected.boundingBox())!, (await details.boundingBox())!];
+      expect(row.y).toBeGreaterThanOrEqual(0);
+      expect(row.y + row.height).toBeLessThanOrEqual(Math.min(panel.y, 800) + 1);
+      texts.add(await details.innerText());
+    }
+    expect(texts.size).toBeGreaterThan(30);
+  });
+
+  test('at 390 pixels, the red rows can be read, and a diagram that scrolls says so', async () => {
+    const page = await visit(ORDER, { isFolded: true, width: 390 });
+    const labels = await page.locator('.sequence .violation text:not(.time)').all();
+    expect(labels.length).toBeGreaterThan(0);
+    const { overflows, hint } = await page.evaluate<{ overflows: boolean; hint: string }>(`({
+      overflows: sequence.scrollWidth > sequence.clientWidth,
+      hint: getComputedStyle(document.getElementById('sequence-tools'), '::before').content,
+    })`);
+    expect(hint.includes('Scroll sideways')).toBe(overflows);
+    for (const label of labels) {
+      const { x, width } = (await label.boundingBox())!;
+      expect(x).toBeGreaterThanOrEqual(0);
+      expect(x + width).toBeLessThanOrEqual(390);
+    }
+  });
+
   test("the attempted orders show the key's possible states after each prefix", async () => {
     const page = await visit(ORDER);
     const section = page.locator('section[aria-labelledby=linearization]');

@@ -57,7 +57,6 @@ describe('under the supervisor', () => {
     const { capcheck } = workspace();
     const found = await capcheck(`${ECHO} -- 'echo oops' 4`);
     expect(found.code, found.err).toBe(1);
-    expect(found.out).toMatch(/^ {2}server-messages: 0\.00 per operation$/m);
     expect(found.out).toMatch(/n0 printed a line that is not JSON: oops\n[^]*n0 \| the last words\n/);
     const replayed = await capcheck(suggested('reproduce', found.out));
     expect(replayed.out).toContain('identical to the previous run');

@@ -28,7 +28,9 @@ test('a search prints its verdict first, and then the command that leaves out th
 });
 
 test('without shrinking, the needs are not known', async () => {
-  const { out } = await runBuiltCli(['run', 'ids.ts', '--seeds', '1..2', '--no-shrink'], { cwd: project() });
+  const { out } = await runBuiltCli(['run', 'ids.ts', '--seeds', '1..2', '--no-shrink', '--verbose'], {
+    cwd: project(),
+  });
   expect(out).toMatch(/not known \(shrinking is off\): seeds? \d/);
   expect(out).not.toContain('-power-loss');
 });

@@ -5,6 +5,7 @@ import { checkOptions, is } from '../../support/options.ts';
 import { mapParts } from '../core/claims/labels.ts';
 import { clientOf, readTopology } from '../core/cluster/topology.ts';
 import type { Guarantee } from '../core/guarantee.ts';
+import { verdictOf } from '../core/verdict.ts';
 import { type Access, type KeyOperations, readAccesses, unknownOperation } from '../core/operations/accesses.ts';
 import type { Verdict } from '../core/verdict.ts';
 import { checkLinearizability } from './check-linearizability.ts';
@@ -65,12 +66,12 @@ export function linearizableRegisters(names: RegisterNames = {}): Guarantee {
     isPrefixClosed: true,
     anomalies: REGISTER_ANOMALIES,
     registersOf,
-    check: (history) =>
-      checkLinearizability(registersOf(history), {
-        spec: REGISTER_SPEC,
-        independent: true,
-        requireConcurrency: needsOverlap(history),
-      }),
+    check(history) {
+      const registers = registersOf(history);
+      if (registers.invocations.length === 0) return verdictOf([], {}, `the history has no ${read} or ${write}`);
+      const requireConcurrency = needsOverlap(history);
+      return checkLinearizability(registers, { spec: REGISTER_SPEC, independent: true, requireConcurrency });
+    },
   };
 }
 

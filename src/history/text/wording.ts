@@ -107,8 +107,9 @@ export class Wording {
       declared?.describe === undefined && declared?.describeResult === undefined
         ? operationResult(invoke, completion, this.#hasPairs, this.notation)
         : attempt(() => declared.describeResult?.(completion.value));
-    if (result !== undefined) return `${request} returned ${clipped(result, MAX_RESULT_LENGTH)}${after}`;
-    return declared?.access === 'local' ? request : `${request} succeeded${after}`;
+    const remark = completion['isDegraded'] === true ? `${after}, as a degraded answer` : after;
+    if (result !== undefined) return `${request} returned ${clipped(result, MAX_RESULT_LENGTH)}${remark}`;
+    return declared?.access === 'local' ? request : `${request} succeeded${remark}`;
   }
 
   /** Describes an observation as a verb phrase that follows the server's name: `holds 3 for x`. */

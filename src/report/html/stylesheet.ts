@@ -368,7 +368,7 @@ const SEQUENCE = `
 .sequence.overflowing + .caption::before { content: "Scroll sideways for the rest. "; font-weight: 700; }
 #sequence-tools > span:not([hidden], :empty) + span::before { content: " · "; }
 .headline .where { margin: -.3rem 0 .6rem; max-width: none; font-size: .9rem; overflow-wrap: anywhere; }
-.headline h1.long { font-size: 1.2rem; }
+.headline.long h1.sentence { font-size: 1.2rem; }
 .sequence .folded { --hue: var(--quiet); }
 .sequence .folded .box { fill: var(--raised); stroke: none; }
 .step-details:not([hidden]) { position: sticky; bottom: 0; display: flex; gap: 0 1.5rem; max-height: min(40vh, 17rem); padding-right: 3rem; font-size: .85rem; }

@@ -37,8 +37,11 @@ export function accountForFaults(system: System, run: Run): FaultAccount {
   const { kinds, rareKinds, steps, isOpen, styles } = presetNamed(system, plan.preset);
   const isDrawn = (plan.scenario ?? steps) === undefined && plan.outsideFaultModel === null;
   // An open preset with rare kinds asks for any mix of faults, and for no kind in particular.
-  const isAnyMix = isDrawn && isOpen === true && rareKinds.length > 0 && plan.faults.length > 0;
-  const listed = isDrawn ? [...kinds, ...rareKinds].filter((kind) => !isAnyMix || styles?.[kind]) : [];
+  const isOpenMix = isDrawn && isOpen === true && rareKinds.length > 0;
+  const isAnyMix = isOpenMix && plan.faults.length > 0;
+  const named = isDrawn ? [...kinds, ...rareKinds].filter((kind) => !isAnyMix || styles?.[kind]) : [];
+  const possible = named.filter((kind) => styles?.[kind] ?? whyUnsupported(system, kind) === undefined);
+  const listed = isOpenMix && possible.length > 0 ? possible : named;
   const planned = plan.faults.map(({ kind }) => kind);
   // A strike stands for the kinds that it is made of.
   const struck = new Set<FaultKind>(planned.flatMap((kind) => definitionOf(kind).allowedBy ?? []));

@@ -6,6 +6,7 @@ import type { System } from '../../definition/systems/system.ts';
 import { asOccurred } from '../../nemesis/fault-model.ts';
 import { type Fault, messageOf } from '../../nemesis/faults/catalogue.ts';
 import { attempt } from '../../support/attempt.ts';
+import { NANOS_PER_MICRO } from '../../support/units.ts';
 import { afterDelay } from '../../workloads/planned-operation.ts';
 import { invocationMicros, isAmong, kindOfOperation } from './operations.ts';
 import { type Best, type Pass, tryUntilFailing } from './pass.ts';
@@ -52,10 +53,12 @@ export function guessLoneFault(system: System): Pass {
  */
 export function guessFirstLoss(system: System): Pass {
   const guessesOf = (best: Best): readonly Plan[] => {
-    const { plan, lostChanges, winners, witness } = best;
-    const loss = plan.faults.find(({ kind }) => kind === 'power-loss');
+    const { plan, lostChanges, observedFaults, winners, witness } = best;
     // A change that was about to be synced is lost in correct programs too.
     const [oldest] = lostChanges.toSorted((a, b) => (b.ageMicros ?? 0) - (a.ageMicros ?? 0));
+    const loss = observedFaults.find(
+      ({ kind, atMicros }) => kind === 'power-loss' && atMicros * NANOS_PER_MICRO === oldest?.nanos,
+    );
     if (loss === undefined || oldest?.event === undefined) return [];
     const { host, event: kind } = oldest;
     const cited = new Set(plan.operations.filter(isAmong(best, witness)).map(kindOfOperation));
@@ -66,8 +69,16 @@ export function guessFirstLoss(system: System): Pass {
     const when = { event: 'write', node: host, kind, round: Math.min(1, winners.length), number: 1 } as const;
     // The id decides which unsynced changes survive.
     return Array.from({ length: LOSS_DRAWS }, (_, id) => {
-      const fault = { kind: 'power-loss', id, targets: [host], when, ...OUTAGE } as const;
-      const wider = withOtherTargets(system, plan, fault).find((one) => 'targets' in one && one.targets.includes(host));
+      const fault = {
+        kind: 'power-loss',
+        id,
+        targets: loss.resolved['targets'] as readonly string[],
+        when,
+        ...OUTAGE,
+      } as const;
+      const wider = withOtherTargets(system, plan, fault).find(
+        (one) => 'targets' in one && one.targets.length > fault.targets.length,
+      );
       return { ...plan, faults: [wider ?? fault], operations };
     });
   };

@@ -12,6 +12,7 @@ export const HAS_CHROMIUM = existsSync(CHROMIUM);
 
 export interface Screen {
   readonly width?: number;
+  readonly height?: number;
   readonly colorScheme?: 'light' | 'dark';
   /** Whether to leave the folded sections closed, as a reader finds them. By default they are opened. */
   readonly isFolded?: boolean;
@@ -52,11 +53,11 @@ export function useReport(pages: () => readonly ReportPage[] | Promise<readonly 
     expect(problems.splice(0)).toEqual([]);
   });
   afterAll(() => browser.close());
-  return async (target, { width = 1440, colorScheme = 'light', isFolded = false } = {}) => {
+  return async (target, { width = 1440, height = 900, colorScheme = 'light', isFolded = false } = {}) => {
     const url = new URL(target, home);
     // A URL that differs only in its fragment would not load the page again.
     if (url.hash !== '') await page.goto('about:blank');
-    await page.setViewportSize({ width, height: 900 });
+    await page.setViewportSize({ width, height });
     await page.emulateMedia({ colorScheme });
     await page.goto(url.href);
     if (withRun.has(target.replace(/#.*/, ''))) await page.waitForSelector('html.ready');

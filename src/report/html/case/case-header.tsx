@@ -33,14 +33,14 @@ export function CaseHeader({ view, failure, isAlone }: CaseHeaderProps): VNode {
   const { result } = failure;
   const headline = witness ? failureHeadline(failure, system) : headlineOf(view);
   return (
-    <header class="headline">
+    <header class={headline.length > LONG_HEADLINE ? 'headline long' : 'headline'}>
       {!isAlone && <Breadcrumb result={result} />}
       <p class="overline">
         {result.system}
         {result.variant !== null && <> · {result.variant}</>}
         {witness !== undefined && <> · {words(witness.guarantee)} violated</>}
       </p>
-      <h1 class={headline.length > LONG_HEADLINE ? 'sentence long' : 'sentence'}>{headline}</h1>
+      <h1 class="sentence">{headline}</h1>
       <WitnessSentence view={view} />
       <Where view={view} />
     </header>

@@ -66,7 +66,7 @@ function GuaranteeRow({ name, claim, score: { guarantees } }: RowProps): VNode {
       </th>
       <td>
         {score === undefined ? (
-          <span class="quiet">not run</span>
+          <span class="quiet">{guarantee?.isImplicit && guarantees.length > 0 ? 'never violated' : 'not run'}</span>
         ) : (
           <>
             <VerdictMark verdict={score.verdict} />

@@ -109,7 +109,10 @@ export function chooseSteps(
   const onWay = new Set(certain.flatMap(({ step }) => nodesIn(step)));
   const candidates = rankSteps(view, recorded, operations, needed)
     .filter(
-      (group) => way.steps.length === 0 || group.every(({ step }) => nodesIn(step).every((node) => onWay.has(node))),
+      (group) =>
+        way.steps.length === 0 ||
+        group[0]!.step.operation >= 0 ||
+        group.every(({ step }) => nodesIn(step).every((node) => onWay.has(node))),
     )
     .slice(0, MAX_CANDIDATES);
   const possible = new Set([...certain, ...candidates.flat()]);

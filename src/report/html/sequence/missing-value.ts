@@ -27,7 +27,7 @@ export function localReadsOf(view: CaseView): readonly LocalRead[] {
   const messages = Map.groupBy(view.trace?.messages ?? [], ({ operation }) => operation);
   return view.history.invocations.flatMap((invocation) => {
     const { invoke, completion, outcome } = invocation;
-    if (outcome !== 'ok' || !isRead(view, invocation)) return [];
+    if (outcome !== 'ok' || accessOf(view, invocation) !== 'read') return [];
     const during = messages
       .get(invoke.index)
       ?.filter(({ sentMicros }) => sentMicros * NANOS_PER_MICRO <= completion!.time);
@@ -50,14 +50,20 @@ export function wayOf(view: CaseView, traced: readonly TracedStep[]): Way {
   );
   if (source === undefined) {
     const files = fileOperations(traced, target.server, write.invoke.time, write.completion?.time ?? Infinity);
-    return onDisk.steps.length > 0 ? onDisk : { steps: files };
+    return onDisk.steps.length > 0 ? onDisk : { steps: files.slice(0, MAX.fileOperations) };
   }
+  // Where a leader, a store or a broker passes values on, the link between these two servers says nothing.
+  const isDirect = view.trace!.messages.some(
+    ({ from, to }) => [from, to].includes(source) && [from, to].includes(target.server),
+  );
+  if (view.claim?.cap === 'CP' || (!isDirect && !traced.some(({ peer }) => peer === source || peer === target.server)))
+    return onDisk;
   const onLink = overLink(traced, [source, target.server], write.invoke.time, target.invocation.invoke.time);
   return { steps: [...onDisk.steps, ...onLink.steps], where: onDisk.where ?? onLink.where };
 }
 
-function isRead({ claim }: CaseView, { invoke }: Invocation): boolean {
-  return claim?.operations?.[invoke.f]?.access === 'read';
+function accessOf({ claim }: CaseView, { invoke }: Invocation): string | undefined {
+  return claim?.operations?.[invoke.f]?.access;
 }
 
 /** Whether the result of a read has the last value of a write. Any earlier one is usually its key. */
@@ -68,8 +74,10 @@ function shows(read: Invocation, write: Invocation): boolean {
 
 /** The last cited write that a read lacks, or else the last write about which the reads disagree. */
 function missingWrite(view: CaseView, reads: readonly LocalRead[]): Invocation | undefined {
+  const keys = new Set(reads.flatMap(({ invocation }) => view.wording.keys(invocation)));
+  const isOnKey = (one: Invocation): boolean => keys.size === 0 || view.wording.keys(one).some((key) => keys.has(key));
   const writes = view.history.invocations.filter(
-    (one) => one.outcome !== 'fail' && !isRead(view, one) && scalarsOf(one.invoke.value).length > 0,
+    (one) => one.outcome !== 'fail' && accessOf(view, one) === 'write' && isOnKey(one),
   );
   const lacked = writes.filter((write) =>
     reads.some(({ invocation }) => invocation.invoke.time > write.invoke.time && !shows(invocation, write)),
@@ -136,8 +144,11 @@ function lostOnDisk({ history, failure }: CaseView, traced: readonly TracedStep[
   if (loss === undefined) return { steps: [] };
   // The file operations show what survived.
   const { survivor: _, ...cause } = loss;
-  const { host, nanos, path, changes, ageMicros = 0 } = loss;
-  const files = fileOperations(traced, host, nanos - ageMicros * NANOS_PER_MICRO, nanos);
+  const { host, nanos, path, changes, event, ageMicros = 0 } = loss;
+  const since = fileOperations(traced, host, nanos - ageMicros * NANOS_PER_MICRO, nanos);
+  // Blocking calls take no time, so earlier operations may have the time of the lost one.
+  const first = since.findIndex(({ fileEvent }) => fileEvent === event);
+  const files = first < 0 ? [] : since.slice(first, first + MAX.fileOperations);
   const others = all.flatMap((one) => (one.nanos === nanos && one.path === path && one !== loss ? one.host : []));
   const alike = others.length === 0 ? '' : ` (like ${listText(others)})`;
   const place = decisive.includes(loss) ? files[0]?.step.source : undefined;
@@ -148,9 +159,9 @@ function lostOnDisk({ history, failure }: CaseView, traced: readonly TracedStep[
 }
 
 function fileOperations(traced: readonly TracedStep[], host: string, from: number, to: number): readonly TracedStep[] {
-  return traced
-    .filter(({ kind, step }) => kind === 'file' && step.node === host && from <= step.nanos && step.nanos <= to)
-    .slice(0, MAX.fileOperations);
+  return traced.filter(
+    ({ kind, step }) => kind === 'file' && step.node === host && from <= step.nanos && step.nanos <= to,
+  );
 }
 
 function remarkAt(node: string, nanos: number, text: string): TracedStep {

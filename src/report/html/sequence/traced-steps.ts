@@ -32,6 +32,8 @@ export interface TracedStep {
   readonly content: string;
   readonly message?: TracedMessage;
   readonly isReleased?: boolean;
+  /** For a file operation: its kind as an event, such as `write wal.log`. */
+  readonly fileEvent?: unknown;
   /** For a note about a connection: the host at its other end. */
   readonly peer?: string;
   readonly connection?: {
@@ -235,7 +237,7 @@ function annotationSteps({ name, value, micros, node, operation, trigger }: Trac
   const type = name === 'state' || name === 'file' ? 'write' : 'note';
   const source = name === 'file' ? (fields['source'] as string | undefined) : undefined;
   const step = { type, nanos: micros * NANOS_PER_MICRO, node, text, operation, trigger, source } as const;
-  return [{ step, kind: type === 'write' ? name : patternOf(text), content: text }];
+  return [{ step, kind: type === 'write' ? name : patternOf(text), content: text, fileEvent: fields['event'] }];
 }
 
 function linkOf({ from, to }: TracedMessage): string {

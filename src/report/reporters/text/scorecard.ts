@@ -15,6 +15,8 @@ import { describeClientView } from '../../html/faults.ts';
 import { formatTable } from './table.ts';
 import { count, describeExercised, describeMicros, paintVerdict } from './words.ts';
 
+const EXCUSED = '  excused: the client could reach no healthy server, or a fault hit the request itself';
+
 /**
  * The scorecard of a system: a line for each guarantee, the observed trade-offs, and the availability.
  *
@@ -40,7 +42,7 @@ export function formatScore(heading: string, score: Score, system?: System): str
     ...tradeoffs,
     ...statisticsOf(score),
     ...(hasClients ? [`  availability: ${describeCost(score.availabilityCost)}`] : []),
-    ...(hasClients ? describeMinority(score.availabilityCost, claim) : []),
+    ...(hasClients ? describeMinority(score, claim) : []),
     ...notesOf(score),
     '',
   ].join('\n');
@@ -81,19 +83,26 @@ export function noteLines(notes: readonly string[] = []): readonly string[] {
  * What a minority side answered, and which of its requests the CAP choice covers. Without that, a CP system that answers
  * during a partition, or an AP system that doesn't, seems to contradict its verdict.
  */
-function describeMinority(cost: AvailabilityCost, claim: Claim | undefined): readonly string[] {
+function describeMinority({ availabilityCost: cost, guarantees }: Score, claim: Claim | undefined): readonly string[] {
+  const scope =
+    claim?.scope === undefined || cost.minorityOperations === 0 ? [] : [`  scope of its CAP choice: ${claim.scope}`];
+  // The verdict of an AP system has already counted the requests that were owed an answer.
+  if (claim?.cap === 'AP') {
+    // The counters of a service name their reasons.
+    const hasExcused = guarantees.some(
+      ({ exercised }) =>
+        (exercised['excused'] ?? 0) > 0 && !Object.keys(exercised).some((name) => /^excused./.test(name)),
+    );
+    return [...(hasExcused ? [EXCUSED] : []), ...scope];
+  }
   if (cost.minorityOperations === 0) return [];
   const exempt = claim?.cap === 'CP' && cost.minorityAnswered > 0;
-  const hasExcused = claim?.cap === 'AP' && cost.minorityAnswered < cost.minorityOperations;
   return [
     `  all requests on a minority side: ${minorityText(cost)} answered`,
     ...(exempt
       ? ['    (unlike the verdict, this counts rejections, reads under a lease, and requests that need no quorum)']
       : []),
-    ...(hasExcused
-      ? ['    (unlike the verdict, this counts excused requests: no healthy server was in reach, or a fault hit them)']
-      : []),
-    ...(claim?.scope === undefined ? [] : [`  scope of its CAP choice: ${claim.scope}`]),
+    ...scope,
   ];
 }
 

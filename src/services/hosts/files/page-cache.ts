@@ -231,7 +231,7 @@ export abstract class PageCache implements DiskFiles {
   #announce(verb: string, path: string, describe?: () => string): void {
     const kind = eventOf(verb, path);
     if (describe !== undefined) {
-      this.#host.annotate('file', () => ({ text: describe(), source: this.findSource?.() }));
+      this.#host.annotate('file', () => ({ text: describe(), event: kind, source: this.findSource?.() }));
       this.disk.onFileEvent?.(kind);
     }
     this.disk.countWrite(kind);

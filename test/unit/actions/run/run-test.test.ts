@@ -8,6 +8,7 @@ test.each<[object, string]>([
   [{ seeds: [1, 2, 3] }, 'invalid "seeds" [1, 2, 3]'],
   [{ timeLimitMillis: '5s' }, 'invalid "timeLimitMillis" 5s'],
   [{ timeLimitMillis: Infinity }, 'invalid "timeLimitMillis" Infinity'],
+  [{ maxTimeMillis: 0 }, 'invalid "maxTimeMillis" 0'],
   [{ faults: 'crash' }, '"faults" of runTest() must be a list'],
 ])('runTest rejects %o before it loads the test', async (options, message) => {
   await expect(runTest('./missing.ts', options)).rejects.toThrow(message);

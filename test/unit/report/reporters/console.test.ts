@@ -106,3 +106,29 @@ test('a pass says how deep it went, and advises once on a CP model that asserts 
   expect(print(true)).not.toContain('assertAgreed');
   expect(print(false).match(/.*assertAgreed/g)).toEqual(['No server of spanner and other calls host.assertAgreed']);
 });
+
+test('a failure is followed by two lines of advice at most, and its own notes come first', () => {
+  const summary = failedSummary();
+  const [system] = summary.systems;
+  const caveats = ['about the search', 'seed 7: n2 stayed down until the end of the run.'];
+  const skippedFaults = [{ kind: 'pause', reason: 'no target' }];
+  const leaveOut = [{ kind: 'crash', command: 'again' }] as const;
+  const text = reportOnConsole({
+    ...summary,
+    systems: [{ ...system!, score: { ...system!.score, caveats, skippedFaults } }],
+    failures: [{ ...sampleGroup(), shrinkCommand: 'shrink it' }],
+    faultNeeds: [{ system: 'spanner', variant: null, groups: [], whyUnknown: null, leaveOut }],
+  });
+  expect(/^reproduce: .*?\n(.*?)\n\n/ms.exec(text)![1]!.split('\n')).toEqual([
+    '  note: seed 7: n2 stayed down until the end of the run.',
+    'shrinking stopped early; to continue: shrink it',
+  ]);
+});
+
+test('only a cluster that may have a leader is told to print its elections', () => {
+  const summary = sampleSummary();
+  const print = (cap: 'CP' | 'AP') =>
+    reportOnConsole({ ...summary, systems: [{ ...summary.systems[0]!, cap, isSilentCluster: true }] });
+  expect(print('CP')).toContain('capcheck:elected');
+  expect(print('AP')).not.toContain('capcheck:elected');
+});

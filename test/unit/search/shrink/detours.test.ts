@@ -102,3 +102,16 @@ test('a search that ends early has tested its faults, and calls only those neede
   const shrunk = await shrink(plan, ({ faults }) => (faults.some(({ id }) => id === 2) ? 2 : Infinity), options);
   expect(shrunk).toMatchObject({ end: 'budget', needed: [2], plan: { faults: [{ id: 2 }] } });
 });
+
+test('a pass that has stopped paying leaves the budget to the others', async () => {
+  // No crash can go, and testing each of them would take the whole budget.
+  const faults = Array.from({ length: 60 }, (_, id) => crashOf(id, 'n1', id * 5_000_000));
+  const needed = (plan: Plan): number => (plan.faults.length === faults.length ? 1 : Infinity);
+  const shrunk = await shrink({ ...PLAN, faults }, needed, { onlyRemoves: true, budget: 60 });
+  expect(shrunk?.plan.operations).toHaveLength(1);
+
+  const complete = await shrink({ ...PLAN, faults }, needed, { onlyRemoves: true });
+  expect(complete?.end).toBe('minimal');
+  // Of 60 faults, it has tried to drop each by itself.
+  expect(complete!.runs).toBeGreaterThan(faults.length);
+});

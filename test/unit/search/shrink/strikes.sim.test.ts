@@ -71,10 +71,10 @@ test('a new ambush plans nothing after its end', () => {
   const faults = Array.from({ length: 20 }, (_, id): Fault => {
     return { kind: 'pause', id, targets: ['n1'], atMicros: 50_000 * id, durationMicros: 1 };
   });
-  let proposal = ambushAgain(COUNTING, 60).begin(bestOf({ ...plan, faults }));
+  let proposal = ambushAgain(COUNTING).begin(bestOf({ ...plan, faults }));
   const candidates: Plan[] = [];
   for (; proposal !== undefined; proposal = proposal.onFailure()) candidates.push(proposal.candidate);
-  expect(candidates).toHaveLength(60);
+  expect(candidates.length).toBeGreaterThan(60);
   for (const { faults: timed, operations, durationMicros } of candidates) {
     const times = [...timed.map(({ atMicros }) => atMicros), ...operations.map((one) => one.earliestMicros ?? 0)];
     expect(Math.max(...times)).toBeLessThan(durationMicros!);

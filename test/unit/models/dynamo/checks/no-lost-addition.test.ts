@@ -30,7 +30,7 @@ describe('no-lost-addition in carts', () => {
     const verdict = checkNoLostAddition(recording.perform(1, ...seeing()).history());
     expect(summaryOf(verdict)).toBe('violated lost-addition');
     expect(messageOf(verdict)).toBe(
-      "client 0's addition with cart c, item apple (operation 1) was acknowledged and the item was never removed, but it is missing from 1 of 2 final reads.",
+      "client 0's addition with cart c, item apple (operation 1) was acknowledged and no removal can have undone it, but the item is missing from 1 of 2 final reads.",
     );
   });
 

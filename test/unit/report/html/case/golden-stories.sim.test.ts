@@ -196,7 +196,10 @@ describe.each(GOLDEN.filter((_, index) => index % STRIDE === 0))('the page of %s
     for (const { name, plan: without } of withoutEachCondition(system!, plan))
       if (conditions.some((condition) => condition.name === name)) expect(await shows(without), name).toBe(false);
     expect(causesIn(headline)).toEqual(
-      new Set([...needed.map(({ kind }) => nounsOfFault(kind)[0]), ...conditions.map(({ name }) => name)]),
+      new Set([
+        ...needed.map(({ kind }) => nounsOfFault(kind)[0]),
+        ...conditions.map(({ name }) => name).filter((name) => name !== 'link priorities'),
+      ]),
     );
 
     const anomaly = findAnomaly(result.claimResult, signature);

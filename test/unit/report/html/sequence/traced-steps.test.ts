@@ -16,7 +16,7 @@ test.each([
   ['POST / {"type":"append","term":26,"prev":12,"entries":[{"term":2…', 'POST / append term 26, prev 12'],
   ['200 OK {"term":26,"index":12…', '200 OK term 26'],
   ['200 OK {"expires":1790000000000}', '200 OK expires 1790000000000'],
-  ['{"type":"promise","entries":[{"id":"order-7"},{}],"ballot":4}', 'promise order-7, ballot 4'],
+  ['{"type":"promise","entries":[{"id":"order-7"},{}],"ballot":4}', 'promise entries ×2, order-7, ballot 4'],
   ['{"type":"commit","deps":[4,0,4]}', 'commit deps 4, 0 and 4'],
   ['200 OK {"cell":{"value":null},"accepted":{"value":23}}', '200 OK no cell value'],
   ['SELECT 0', 'no rows'],
