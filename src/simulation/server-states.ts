@@ -48,6 +48,7 @@ export function watchStates({ kernel, nodes }: Simulation, times: readonly numbe
   const { observer } = kernel;
   kernel.observer = {
     act: (...action) => observer?.act(...action),
+    runOverride: (name) => observer?.runOverride?.(name),
     beginEvent(micros, node) {
       lookUntil(micros);
       if (node === undefined) unchanged.clear();

@@ -5,9 +5,8 @@ import { checkOptions, is } from '../../support/options.ts';
 import { mapParts } from '../core/claims/labels.ts';
 import { clientOf, readTopology } from '../core/cluster/topology.ts';
 import type { Guarantee } from '../core/guarantee.ts';
-import { verdictOf } from '../core/verdict.ts';
+import { type Verdict, verdictOf } from '../core/verdict.ts';
 import { type Access, type KeyOperations, readAccesses, unknownOperation } from '../core/operations/accesses.ts';
-import type { Verdict } from '../core/verdict.ts';
 import { checkLinearizability } from './check-linearizability.ts';
 
 /** Name of the spec for a single key. */

@@ -364,7 +364,7 @@ const SEQUENCE = `
 .sequence .fault text { text-anchor: start; }
 .sequence .finding .box { fill: color-mix(in srgb, var(--info) 14%, var(--ground)); stroke: var(--info); }
 .sequence .finding text { font-weight: 700; }
-.sequence .code { fill: var(--link); font-weight: 700; }
+.sequence .code { fill: var(--quiet); font-size: 11px; font-style: italic; font-weight: 400; }
 .sequence.overflowing + .caption::before { content: "Scroll sideways for the rest. "; font-weight: 700; }
 #sequence-tools > span:not([hidden], :empty) + span::before { content: " · "; }
 .headline .where { margin: -.3rem 0 .6rem; max-width: none; font-size: .9rem; overflow-wrap: anywhere; }

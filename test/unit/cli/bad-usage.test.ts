@@ -62,8 +62,8 @@ describe('an invalid command line exits with 254 and one sentence', () => {
     ],
     [['campaign', '--shard', '4/3'], 'invalid --shard "4/3": expected i/n, such as 1/3, 2/3 or 3/3 (n up to 10000).'],
     [
-      ['campaign', '--max-time', '10'],
-      'invalid --max-time "10": expected a duration such as 90s, 10m or 1.5h, up to 500h.',
+      ['campaign', '--max-time', 'ten'],
+      'invalid --max-time "ten": expected a duration such as 90s, 10m or 1.5h, up to 500h.',
     ],
     [['campaign', '--bail', 'x'], 'invalid --bail "x": expected an integer from 1 to 1000000.'],
     [

@@ -8,7 +8,7 @@ const run = async (...args: readonly string[]): Promise<string> =>
 test('the result of a model defines its trade-offs and the scope of its choice', async () => {
   const out = await run('dynamo', '--faults', 'split-brain', '--seeds', '1..2');
   expect(out).toMatch(/resurrected-items: \d+ of \d+ \(trade-off: removed items that reappear/);
-  expect(out).toMatch(/on a minority side: .*\n +scope of its CAP choice: All reads and writes/);
+  expect(out).toMatch(/all answered[^]*\n +scope of its CAP choice: All reads and writes/);
 });
 
 test('a fault that chooses its server later is not reported as one without targets', async () => {

@@ -132,7 +132,7 @@ function connectionState(between: readonly TracedStep[], pair: readonly string[]
       holders.set(connection.id, (holders.get(connection.id) ?? new Set(pair)).difference(new Set(connection.endsAt)));
   const [best] = [...holders.values()].sort((a, b) => b.size - a.size);
   if (best === undefined) return '';
-  if (best.size === 1) return `Their connection is half open: only ${listText([...best])} still holds it.`;
+  if (best.size === 1) return `Their connection is half open: only ${listText([...best])} has it.`;
   return best.size === 0 ? 'They have no connection.' : 'Their connection is open.';
 }
 

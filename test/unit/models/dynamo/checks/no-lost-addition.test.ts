@@ -41,7 +41,7 @@ describe('no-lost-addition in carts', () => {
     expect(summaryOf(checkNoLostAddition(recording.history()))).toBe('holds');
     const verdict = checkNoLostAddition(recording.state('s2', { c: [owners, [['pear']]] }).history());
     expect(summaryOf(verdict)).toBe('violated lost-addition');
-    expect(messageOf(verdict)).toMatch(/but it is missing from 1 of 2 owners \(s2\)\.$/);
+    expect(messageOf(verdict)).toMatch(/but the item is missing from 1 of 2 owners \(s2\)\.$/);
   });
 
   test('an attempted removal may have removed the item, unless it was refused', () => {

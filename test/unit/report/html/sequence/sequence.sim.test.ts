@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { diagnose } from '../../../../../src/actions/cases/diagnose.ts';
 import { defineSystem, exactlyOnce, type Host, type Message, type Request } from '../../../../../src/api/index.ts';
@@ -11,6 +12,8 @@ import { statesAt } from '../../../../../src/report/html/states/states.ts';
 import { simulate, simulatePlan } from '../../../../../src/search/plans/run-plan.ts';
 import { shrunkFrom } from '../../../../../src/search/shrink/shrunk-from.ts';
 import { signatureOf } from '../../../../../src/search/shrink/signature.ts';
+import { packageFile } from '../../../../../src/support/package-files.ts';
+import { readCase, systemNamed } from '../../../../helpers/bundled.ts';
 import { between, everyMatch, rowsOf, stepsOf, textOf } from '../../../../helpers/report/html.ts';
 import { smallPlan } from '../../../../helpers/small-plan.ts';
 
@@ -344,4 +347,13 @@ test('a long partition is shortened to the links of the diagram', () => {
   const servers = names.map((name) => ({ ...plan.topology.servers[0]!, name }));
   const [first] = stepsOf(pageOf(defineSystem(SHOP), { ...plan, topology: { ...plan.topology, servers } }));
   expect(first).toMatch(/: c1 hears nothing from n1[^.]{0,80}\. Other links are cut too\./);
+});
+
+test("the first screen links to a variant's code, and the rows that ran it name it", () => {
+  const { plan } = readCase(fileURLToPath(packageFile('histories/kafka/no-sequence-numbers.case.json')));
+  const html = pageOf(systemNamed('kafka'), plan);
+  expect(between(html, '<p class="where">', '</p>')).toMatch(/href="#code">ProducerStates\.evaluate \(\S+\.ts:\d+\)/);
+  // The two leaders that each append the record.
+  const marks = everyMatch(html, /class="code"> *\[(n\d) runs ProducerStates\.evaluate\]/g);
+  expect(new Set(marks).size).toBe(2);
 });

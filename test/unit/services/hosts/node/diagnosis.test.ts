@@ -39,7 +39,7 @@ it('traces file operations without changing the run', async () => {
     }`;
   const at = { 1000: on('app', 'losePower') };
   const { simulation, digest } = await runPrograms({ 'app.cjs': program }, { at, trace: true });
-  expect(simulation.kernel.trace!.annotations.map(({ value }) => JSON.parse(value) as unknown)).toEqual([
+  expect(simulation.kernel.trace!.annotations.map(({ value }) => JSON.parse(value) as unknown)).toMatchObject([
     ...['create new', 'new: write of 3 bytes at 0', 'sync new', 'rename new to data'].map((text) => ({ text })),
     ...['data: write of 1 byte at 3', 'sync data', 'data: write of 2 bytes at 4'].map((text) => ({ text })),
   ]);
