@@ -3,6 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { expect, test, type TestContext } from 'vitest';
+import type { CaseFile } from '../../src/search/cases/case-file.ts';
 import { writeProject } from '../helpers/project.ts';
 import { runBuiltCli } from '../helpers/run-built-cli.ts';
 import { requirePrograms } from '../helpers/run-variant.ts';
@@ -130,8 +131,9 @@ test('a Maelstrom case shrinks to the writes that it must lose, and replays', as
   const { cwd, cli } = project();
   const { text } = await cli('run disk.ts --faults power-loss --seeds 1..5 --bail --workers 1');
   const [, command, file] = /^reproduce: npx capcheck (replay (\S+).*)/m.exec(text)!;
-  const { plan } = JSON.parse(readFileSync(join(cwd, file!), 'utf8')) as { plan: { savedChanges: object } };
-  expect(Object.values(plan.savedChanges)).toContainEqual(expect.any(Number));
+  const { plan, shrunk } = JSON.parse(readFileSync(join(cwd, file!), 'utf8')) as CaseFile;
+  expect(Object.keys(plan.savedChanges!)).not.toEqual([]);
+  expect(shrunk!.decisive).toHaveLength(1);
   expect(await cli(command!)).toEqual({ code: 1, text: expect.stringContaining('identical to the') });
 });
 

@@ -20,10 +20,10 @@ import { pathOfTest, runTest, type TestOptions } from '../run/run-test.ts';
 export function testFile(source: string | URL, options: Omit<TestOptions, 'signal'> = {}): void {
   const { variant, live, seeds } = options;
   const details = [variant, live && 'live', seeds && `seeds ${seeds.join('..')}`].filter(Boolean);
-  const title = [pathOfTest(source), ...details].join(', ');
+  const [path, suffix] = [pathOfTest(source), details.map((detail) => `, ${detail}`).join('')];
   // Vitest shows the output of `console` only in blocks, each with a heading.
-  const onProgress = (line: string): void => void process.stderr.write(`${title}: ${line}\n`);
-  test(title, { timeout: 0 }, async ({ signal, annotate }) => {
+  const onProgress = (line: string): void => void process.stderr.write(`${path}${suffix}: ${line}\n`);
+  test(`${path}${suffix}`, { timeout: 0 }, async ({ signal, annotate }) => {
     const { tests, results, text } = await runTest(source, { onProgress, ...options, signal });
     for (const { skippedFaults, caveats = [], errorsWithoutFaults = [] } of results)
       for (const note of [

@@ -52,12 +52,13 @@ export function wayOf(view: CaseView, traced: readonly TracedStep[]): Way {
     const files = fileOperations(traced, target.server, write.invoke.time, write.completion?.time ?? Infinity);
     return onDisk.steps.length > 0 ? onDisk : { steps: files.slice(0, MAX.fileOperations) };
   }
-  // Where a leader, a store or a broker passes values on, the link between these two servers says nothing.
-  const isDirect = view.trace!.messages.some(
-    ({ from, to }) => [from, to].includes(source) && [from, to].includes(target.server),
-  );
-  if (view.claim?.cap === 'CP' || (!isDirect && !traced.some(({ peer }) => peer === source || peer === target.server)))
-    return onDisk;
+  // Where a leader, a store or a broker passes values on, the link between these two servers says nothing. The messages
+  // of a model are known by their content instead.
+  const isDirect = traced.some(({ step, peer, message }) => {
+    const isReal = peer !== undefined || message?.text !== undefined || message?.connection !== undefined;
+    return isReal && [source, target.server].every((server) => [...nodesIn(step), peer].includes(server));
+  });
+  if (view.claim?.cap === 'CP' || !isDirect) return onDisk;
   const onLink = overLink(traced, [source, target.server], write.invoke.time, target.invocation.invoke.time);
   return { steps: [...onDisk.steps, ...onLink.steps], where: onDisk.where ?? onLink.where };
 }

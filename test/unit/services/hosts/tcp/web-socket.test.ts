@@ -13,7 +13,7 @@ function frame(data: Buffer, options: object): string {
   return Buffer.concat(Sender.frame(data, { fin: true, readOnly: true, ...options })).toString('latin1');
 }
 
-test('it finds the messages that ws has framed, wherever the writes end', () => {
+test('it finds the messages that ws has framed, wherever the writes end', async () => {
   // Each of the three encodings of a length, on both sides of its limit.
   const length = fc.constantFrom(0, 1, 125, 126, 65_535, 65_536);
   const message = fc.record({ length, byte: fc.nat(255), mask: fc.boolean(), isFragmented: fc.boolean() });
@@ -43,7 +43,7 @@ test('it finds the messages that ws has framed, wherever the writes end', () => 
       sent.flatMap(({ expected }) => expected.map(([type, payload]) => [type, payload!.toString('hex')])),
     );
   });
-  fc.assert(property, { numRuns: 40 });
+  await fc.assert(property, { numRuns: 40 });
 });
 
 test('a compressed message may refer to the earlier ones, and is named by its type', async () => {
