@@ -25,7 +25,9 @@ export function SequenceSection({
   const messages = chosen.filter(({ type }) => type === 'message').length;
   const operations = shownOperations(view);
   const others = [...view.citations.cited.flatMap(({ invocation }) => invocation ?? []), ...relatedOperations(view)];
-  const omitted = others.filter((invocation) => !operations.includes(invocation));
+  // What shrinking has kept probably has a part in the failure.
+  const all = view.failure?.shrunk === undefined ? others : view.history.invocations;
+  const omitted = all.filter((invocation) => !operations.includes(invocation));
   const nodes = new Set(chosen.flatMap(nodesIn));
   const drawn = shownFaults(view);
   const hiddenFaults = requiredFaults(view).filter((fault) => !drawn.includes(fault));
