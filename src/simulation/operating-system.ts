@@ -36,6 +36,8 @@ export interface Segment {
   readonly follows?: number;
   /** The payload, one character per byte (latin1). */
   readonly data: string;
+  /** For an `rst`, the write whose loss has broken the connection. Only traces read it. */
+  readonly lostData?: string;
   /** Set if the written data continues in the next segment. */
   readonly isContinued?: true;
   /** The number of bytes that are lost, if the connection breaks partway through the written data. */

@@ -137,7 +137,12 @@ async function report(
     // Save the case, since the failure report suggests commands that need it.
     if (givenCase === undefined && isViolated(shown.result)) await saveCase(system, caseFile, shown);
     // The shrunk case of a seed has a page of its own.
-    return writeReportPage(directory, diagnose(system, failure), system, failure.shrunk === undefined ? '' : '.shrunk');
+    return writeReportPage(
+      directory,
+      diagnose(system, failure),
+      system,
+      caseFile.endsWith('.shrunk.json') ? '.shrunk' : '',
+    );
   };
   const page =
     pages === undefined

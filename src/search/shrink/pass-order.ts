@@ -28,6 +28,7 @@ import { SWEEP_PASSES } from './sweeps.ts';
 import {
   dropBeginning,
   dropEarliest,
+  dropHabits,
   dropLatest,
   dropPriorities,
   healEarlier,
@@ -107,6 +108,7 @@ export function passesFor(system: System, original: Plan, onlyRemoves: boolean):
     ...onlyIf(isTimed, fixFaults, ...mergeIfAllowed(system)),
     ...onlyIf(({ plan }) => plan.faults.length <= 2 * MAX_FEW_FAULTS, dropFaultPairs),
     ...onlyIf(isTimed, steadyLatency),
+    dropHabits,
     dropIdleClients,
     dropServers(original.topology, needsConsecutiveServers),
     dropSteps,

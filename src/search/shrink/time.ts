@@ -25,6 +25,12 @@ export const dropPriorities: Pass = {
   }),
 };
 
+/** Lets the clients avoid servers that fail again, as they do by default. */
+export const dropHabits: Pass = {
+  name: 'habits of clients',
+  begin: tryEach(({ plan: { staysAtHome, ...plan } }) => (staysAtHome ? [plan] : [])),
+};
+
 /** Replaces random latencies by the mean latency of each link. */
 export const steadyLatency: Pass = {
   name: 'latencies',

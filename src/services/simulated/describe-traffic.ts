@@ -76,12 +76,19 @@ export function describeTraffic(
     if (segment === undefined) return [bare];
     const { connection, isFromServer, sequence, data, source, lostBytes } = segment;
     const message = { ...bare, connection, ...(source !== undefined && { source: lineOf(source, directory) }) };
-    if (segment.kind === 'rst') return [{ ...message, kind: 'reset' }];
+    const webSocket = webSockets.getOrInsertComputed(`${connection} ${isFromServer}`, () => new WebSocketReader());
+    if (segment.kind === 'rst') {
+      const { id: _, ...unsent } = { ...message, copies: 0, arrivals: [] };
+      const lost = webSocket.read(segment.lostData ?? '').messages;
+      return [
+        ...lost.map((frame) => ({ ...unsent, ...describeFrame(frame, nameBinary) })),
+        { ...message, kind: 'reset' },
+      ];
+    }
     if (segment.kind !== 'data') return [{ ...message, kind: CONTROL_SEGMENTS[segment.kind] }];
     const key = `${connection} ${isFromServer} ${sequence}`;
     const earlier = texts.get(key);
     if (earlier !== undefined) return [{ ...message, kind: 'retransmission', text: earlier }];
-    const webSocket = webSockets.getOrInsertComputed(`${connection} ${isFromServer}`, () => new WebSocketReader());
     const { plain, messages: completed } = webSocket.read(data);
     const frames = completed.map((frame) => ({ ...message, ...describeFrame(frame, nameBinary) }));
     if (plain === '') {

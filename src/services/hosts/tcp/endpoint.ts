@@ -83,7 +83,12 @@ export class Endpoint implements TcpConnection {
   readonly webSocket: WebSocketReader = new WebSocketReader();
   /** A write that a fault holds back. Everything after it waits in the send buffer. */
   #held: string | undefined = undefined;
-  readonly #transit: Transit = { transport: 'stream', deliver: () => this.#releaseHeld(), lose: () => this.#break() };
+  #announced = '';
+  readonly #transit: Transit = {
+    transport: 'stream',
+    deliver: () => this.#releaseHeld(),
+    lose: () => this.#break({ lostData: this.#announced }),
+  };
   readonly #owner: EndpointOwner;
   readonly #early = new Map<number, Segment>();
   readonly #unacknowledged: Segment[] = [];
@@ -192,6 +197,7 @@ export class Endpoint implements TcpConnection {
     if (count > 0 && (count === this.#unsent.length || this.#unacknowledged.length === 0)) {
       if (this.address.isServer && this.#owner.hitsReply(this.peer, 'lossPerMillion')) return this.#break();
       const data = this.#unsent.take(count).toString('latin1');
+      this.#announced = data;
       if (this.#owner.announce(this, data, this.#transit)) return void (this.#held = data);
       this.#sendData(data);
     }
@@ -313,8 +319,8 @@ export class Endpoint implements TcpConnection {
   }
 
   /** A stream cannot skip data, so losing some resets the connection. */
-  #break(): void {
-    this.#sendReset();
+  #break(content?: Partial<Segment>): void {
+    this.#sendReset(content);
     this.abort('ECONNRESET');
   }
 
@@ -364,8 +370,9 @@ export class Endpoint implements TcpConnection {
     this.#owner.send(this.peer, segment);
   }
 
-  #sendReset(): void {
-    this.#owner.send(this.peer, { ...this.#header('rst', -1), follows: this.#isResetByProgram ? this.#sent : 0 });
+  #sendReset(content?: Partial<Segment>): void {
+    const follows = this.#isResetByProgram ? this.#sent : 0;
+    this.#owner.send(this.peer, { ...this.#header('rst', -1), follows, ...content });
   }
 
   #header(kind: Segment['kind'], sequence: number): Segment {

@@ -181,3 +181,9 @@ describe('time', () => {
     expect(thinks).toEqual([200_000, 130_000, 124_000]);
   });
 });
+
+test('a retry that ran outlives the operation that it repeated', () => {
+  const operations = [plannedWrite(0, 'c1'), { ...plannedWrite(1, 'c1'), retryOf: 0 }];
+  const [retry] = keepOperations(bestOf(smallPlan(operations)), ({ id }) => id === 1).operations;
+  expect(retry).not.toHaveProperty('retryOf');
+});

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { httpProtocol } from '../../../../src/services/definition/calls/http-protocol.ts';
 import type { StreamPart } from '../../../../src/services/definition/calls/protocol.ts';
 import { describeTraffic } from '../../../../src/services/simulated/describe-traffic.ts';
 import type { TracedMessage } from '../../../../src/simulation/trace.ts';
@@ -39,5 +40,22 @@ test("the server's protocol reads each segment once", () => {
     ['retransmission', 'db 1 a', undefined],
     ['request', 'db 2 b', undefined],
     ['response', 'db 3 c', undefined],
+  ]);
+});
+
+test('each message of a WebSocket is one of the trace, even the one whose loss reset the connection', () => {
+  const upgrade = 'HTTP/1.1 101 Switching Protocols\r\nUpgrade: websocket\r\n\r\n';
+  const messages = [
+    segment({ isFromServer: true, data: `${upgrade}\x82\x03\x00\x01\x02\x89\x00` }),
+    segment({ isFromServer: true, kind: 'rst', sequence: -1, lostData: '\x82\x01\x07' }),
+  ];
+  const nameFrame = (bytes: Buffer) => (bytes[0] === 7 ? 'update' : undefined);
+  const described = describeTraffic(messages, () => httpProtocol, '/shop', undefined, nameFrame);
+  expect(described.map(({ kind, text, copies }) => [kind, text, copies])).toEqual([
+    ['response', '101 Switching Protocols', 1],
+    ['frame', 'binary frame 00 01… (3 bytes)', 1],
+    ['keep-alive', 'ping', 1],
+    ['frame', 'update (1 byte)', 0],
+    ['reset', undefined, 1],
   ]);
 });
