@@ -58,7 +58,7 @@ export function wayOf(view: CaseView, traced: readonly TracedStep[]): Way {
     const isReal = peer !== undefined || message?.text !== undefined || message?.connection !== undefined;
     return isReal && [source, target.server].every((server) => [...nodesIn(step), peer].includes(server));
   });
-  if (view.claim?.cap === 'CP' || !isDirect) return onDisk;
+  if (view.system?.claim.cap === 'CP' || !isDirect) return onDisk;
   const onLink = overLink(traced, [source, target.server], write.invoke.time, target.invocation.invoke.time);
   return { steps: [...onDisk.steps, ...onLink.steps], where: onDisk.where ?? onLink.where };
 }
@@ -104,7 +104,9 @@ function overLink(
   const events = between.filter(({ connection }) => connection?.change !== undefined);
   const later = between.filter(({ step, connection }) => connection?.change === undefined && step.nanos >= fromNanos);
   const data = later.filter(({ message }) => message!.kind !== KEEP_ALIVE);
-  const reopened = events.findLast(({ connection, step }) => connection!.change === 'open' && step.nanos >= fromNanos);
+  const reopened = events
+    .slice(events.findLastIndex(({ connection }) => connection!.change === 'end') + 1)
+    .find(({ step }) => step.nanos >= fromNanos);
   const handshake = data.filter(({ step }) => step.nanos >= (reopened?.step.nanos ?? Infinity));
   const drawn = new Set([
     ...events.slice(-MAX.connectionEvents),
