@@ -1,4 +1,5 @@
 import type { Plan } from '../../definition/plan.ts';
+import { asOccurred } from '../../nemesis/fault-model.ts';
 import type { Fault } from '../../nemesis/faults/catalogue.ts';
 import type { PriorityPlan } from '../../simulation/link-priorities.ts';
 import { MICROS_PER_SECOND } from '../../support/units.ts';
@@ -22,6 +23,12 @@ export const dropPriorities: Pass = {
     const fewer = changes.map((_, i) => ({ ...priorities, changes: changes.toSpliced(i, 1) }));
     return [plan, ...fewer.map((simpler): Plan => ({ ...plan, priorities: simpler }))];
   }),
+};
+
+/** Lets the clients avoid servers that fail again, as they do by default. */
+export const dropHabits: Pass = {
+  name: 'habits of clients',
+  begin: tryEach(({ plan: { staysAtHome, ...plan } }) => (staysAtHome ? [plan] : [])),
 };
 
 /** Replaces random latencies by the mean latency of each link. */
@@ -60,8 +67,9 @@ export const dropBeginning: Pass = {
  */
 export const healEarlier: Pass = {
   name: 'duration',
-  begin: tryEach(({ plan, timing }) => {
-    const faults = Math.max(0, ...plan.faults.map(({ atMicros, durationMicros }) => atMicros + durationMicros));
+  begin: tryEach(({ plan, timing, observedFaults }) => {
+    const occurred = asOccurred(plan.faults, observedFaults);
+    const faults = Math.max(0, ...occurred.map(({ atMicros, durationMicros }) => atMicros + durationMicros));
     const operations = plan.operations.reduce(
       (last, { id, phase }) => (phase === 'chaos' ? Math.max(last, timing.get(id)?.startMicros ?? 0) : last),
       faults,

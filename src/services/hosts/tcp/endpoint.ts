@@ -8,6 +8,7 @@ import type {
 } from '../../definition/nodes/node-implementation.ts';
 import { DEFAULT_OPTIONS, type TcpOptions } from './options.ts';
 import { EndpointTimers, type ProbeAnswer, RETRANSMIT_MICROS } from './timers.ts';
+import { WebSocketReader } from './web-socket.ts';
 
 /** How long a window update takes to reach the sender. */
 const WINDOW_UPDATE_MICROS = 100;
@@ -20,6 +21,8 @@ export interface EndpointOwner {
   send(to: string, segment: Segment): void;
   /** Makes a write an event. Returns whether a fault has taken it. */
   announce(endpoint: Endpoint, data: string, transit: Transit): boolean;
+  /** Records in the trace that an open connection has ended at this end, with the error that the program gets. */
+  noteAbort(endpoint: Endpoint, code: ConnectionErrorCode | undefined): void;
   /** Whether a fault drops a reply that is sent to this host now, or breaks it off. */
   hitsReply(to: string, share: 'lossPerMillion' | 'breakPerMillion'): boolean;
   /** Returns a source of random integers below a bound, keyed by the current event. */
@@ -76,9 +79,16 @@ export class Endpoint implements TcpConnection {
   answeredWrites = 0;
   /** On the side that connected: the kind of its latest write, after which the replies are named. */
   requestKind: string | undefined = undefined;
+  /** Reads what this end sends. */
+  readonly webSocket: WebSocketReader = new WebSocketReader();
   /** A write that a fault holds back. Everything after it waits in the send buffer. */
   #held: string | undefined = undefined;
-  readonly #transit: Transit = { transport: 'stream', deliver: () => this.#releaseHeld(), lose: () => this.#break() };
+  #announced = '';
+  readonly #transit: Transit = {
+    transport: 'stream',
+    deliver: () => this.#releaseHeld(),
+    lose: () => this.#break({ lostData: this.#announced }),
+  };
   readonly #owner: EndpointOwner;
   readonly #early = new Map<number, Segment>();
   readonly #unacknowledged: Segment[] = [];
@@ -187,6 +197,7 @@ export class Endpoint implements TcpConnection {
     if (count > 0 && (count === this.#unsent.length || this.#unacknowledged.length === 0)) {
       if (this.address.isServer && this.#owner.hitsReply(this.peer, 'lossPerMillion')) return this.#break();
       const data = this.#unsent.take(count).toString('latin1');
+      this.#announced = data;
       if (this.#owner.announce(this, data, this.#transit)) return void (this.#held = data);
       this.#sendData(data);
     }
@@ -200,6 +211,7 @@ export class Endpoint implements TcpConnection {
   /** Forgets the connection without a message to the peer. The program is notified if a code is given. */
   abort(code?: ConnectionErrorCode): void {
     if (this.isAborted) return;
+    if (this.isReceiving && this.received > 0) this.#owner.noteAbort(this, code);
     this.isAborted = true;
     this.#timers.stop();
     if (code !== undefined) this.#fail(code);
@@ -307,8 +319,8 @@ export class Endpoint implements TcpConnection {
   }
 
   /** A stream cannot skip data, so losing some resets the connection. */
-  #break(): void {
-    this.#sendReset();
+  #break(content?: Partial<Segment>): void {
+    this.#sendReset(content);
     this.abort('ECONNRESET');
   }
 
@@ -358,8 +370,9 @@ export class Endpoint implements TcpConnection {
     this.#owner.send(this.peer, segment);
   }
 
-  #sendReset(): void {
-    this.#owner.send(this.peer, { ...this.#header('rst', -1), follows: this.#isResetByProgram ? this.#sent : 0 });
+  #sendReset(content?: Partial<Segment>): void {
+    const follows = this.#isResetByProgram ? this.#sent : 0;
+    this.#owner.send(this.peer, { ...this.#header('rst', -1), follows, ...content });
   }
 
   #header(kind: Segment['kind'], sequence: number): Segment {
