@@ -1,6 +1,9 @@
 /** The results folder if `--out` is not given. */
 export const DEFAULT_DIRECTORY = 'reports';
 
+/** The subfolder for runs with `--set`, if `--out` is not given. */
+export const DESIGNS_FOLDER = 'designs';
+
 /** The subfolder for runs that are saved as they happen. */
 export const RUNS_FOLDER = 'runs';
 

@@ -1,5 +1,5 @@
 // The entry `capcheck/systems`.
-import type { System } from 'capcheck';
+import type { DefinedSystem, System } from 'capcheck';
 
 /**
  * The bundled systems, in the order of the scorecard. Each has one line here, and no other mention outside its folder.
@@ -11,7 +11,7 @@ import type { System } from 'capcheck';
  * for (const { name, claim } of systems) console.log(name, claim.cap);
  * ```
  */
-export const systems: readonly System[] = [
+export const systems: readonly DefinedSystem[] = [
   (await import('./spanner/system.ts')).SPANNER,
   (await import('./dynamo/system.ts')).DYNAMO,
   (await import('./stripe/system.ts')).STRIPE,
@@ -28,4 +28,4 @@ export const systems: readonly System[] = [
   (await import('./open-connect/system.ts')).OPEN_CONNECT,
   (await import('./twitter/system.ts')).TWITTER,
   (await import('./synod/system.ts')).SYNOD,
-];
+] as readonly System[] as readonly DefinedSystem[];

@@ -31,6 +31,8 @@ export interface PerformOptions extends ExecutorOptions, Omit<StopConditions, 's
   readonly shrink?: boolean;
   /** The directory of results. */
   readonly out?: string;
+  /** Replaces the usual directory if `out` is not given. */
+  readonly defaultOut?: string | undefined;
   /** See `Runner.divide`. A campaign's shard is stored in its results header instead. */
   readonly shardOfRun?: Shard | undefined;
 }
@@ -47,7 +49,8 @@ export async function performRuns(
   terminal: Terminal,
 ): Promise<Finished> {
   const { head, numbers } = results;
-  const { out: directory = DEFAULT_DIRECTORY, queue = 'local', workers = 1, guarantee, deadline = Infinity } = options;
+  const directory = options.out ?? options.defaultOut ?? DEFAULT_DIRECTORY;
+  const { queue = 'local', workers = 1, guarantee, deadline = Infinity } = options;
   const systems = systemsOf(catalog, head.settings);
   const mayBlock = systems.some((system) => capabilitiesOf(system).mayBlock);
   const isRealTime = !systems.every(isExact);
@@ -59,7 +62,8 @@ export async function performRuns(
   const isReportWanted = options.out !== undefined;
   if (isReportWanted && results instanceof MemoryResults) refuseForeignReport(directory);
   const finished = {
-    systems: catalog.systems,
+    // Designs are not in the catalog.
+    systems: [...new Map([...catalog.systems, ...systems].map((system) => [system.name, system])).values()],
     results,
     directory,
     isReportWanted,

@@ -4,6 +4,7 @@ import { chooseSettings, sufficientSeeds, systemsOf } from '../../search/campaig
 import { UsageError } from '../../support/errors.ts';
 import { type CommandDefinition, type CommandInput, forSystems } from '../command.ts';
 import { chooseSeeds } from '../options/campaign-options.ts';
+import { applyDesigns } from '../options/designs.ts';
 import { optionNames } from '../options/option.ts';
 import { PLAN_OPTIONS, SEED_OPTIONS } from '../options/run-options.ts';
 import { type OptionName, TEST_NAMES } from '../options/table.ts';
@@ -41,7 +42,8 @@ async function prove(input: CommandInput<'seeds'>): Promise<number> {
   const catalog = await load();
   const hasFaults =
     (flags.scenario ?? flags.outsideFaultModel ?? flags.variant ?? catalog.defaults[0]?.defaults) !== undefined;
-  const settings = chooseSettings(catalog, args, hasFaults ? flags : { faults: 'everything', ...flags });
+  const options = hasFaults ? flags : { faults: 'everything', ...flags };
+  const settings = applyDesigns(catalog, chooseSettings(catalog, args, options), options);
   const inexact = settings.find(({ system }) => !isExact(systemNamed(catalog.systems, system)));
   if (inexact !== undefined) throw new UsageError(`${inexact.system} runs in real time, so it is not deterministic.`);
   const systems = systemsOf(catalog, settings);

@@ -1,3 +1,4 @@
+import { type SettingFacts, settingsOf } from '../../definition/systems/designs.ts';
 import { presetsOf, systemNamed, whyUnsupported } from '../../definition/systems/look-up.ts';
 import type { System } from '../../definition/systems/system.ts';
 import { durationText } from '../../history/text/plain-text.ts';
@@ -18,7 +19,7 @@ import { isSourceFile } from '../options/find-modules.ts';
 export const LIST: CommandDefinition = {
   description:
     'Lists the available systems, faults and incidents. Pass a system name to see its guarantees, the faults it ' +
-    'tolerates and its variants. Pass the name of a preset, schedule, fault or incident to see what it does. ' +
+    'tolerates, its settings and its variants. Pass the name of a preset, schedule, fault or incident to see what it does. ' +
     `It also describes these real stores: ${[...SIMULATED_STORES.keys()].join(', ')}.`,
   argument: ['[system...]', 'show details of these systems, stores, test files, faults or incidents'],
   options: ['json', 'module'],
@@ -63,7 +64,10 @@ function distinct<T extends { readonly name: string }>(items: readonly T[]): rea
 
 function describeAll(systems: readonly System[], all: readonly System[]): object {
   return {
-    systems: systems.map(({ name, title, claim, variants }) => ({ name, title, claim, variants })),
+    systems: systems.map((system) => {
+      const { name, title, claim, variants } = system;
+      return { name, title, claim, variants, settings: settingsOf(system) };
+    }),
     presets: allPresets(all).map(({ name, description, kinds }) => ({ name, description, kinds })),
     schedules: SCHEDULE_PARTS.map(({ name, description }) => ({ name, description })),
     scenarios: allIncidents(all),
@@ -123,6 +127,13 @@ function limitsText(model: FaultModel): string {
   return `Limits: ${limits.join(', ')}`;
 }
 
+const MAX_LISTED_VALUES = 4;
+
+function formatSetting({ name, usual, covered }: SettingFacts): readonly string[] {
+  const values = usual.length > MAX_LISTED_VALUES ? `${usual[0]} to ${usual.at(-1)}` : usual.join(', ');
+  return [name, values || 'not set', typeof covered === 'object' ? covered.join(' to ') : ''];
+}
+
 function formatSystem(system: System, columns: number): readonly string[] {
   const { name, title, claim, variants } = system;
   const tolerated = claim.faultModel.faults.filter((kind) => whyUnsupported(system, kind) === undefined);
@@ -138,6 +149,10 @@ function formatSystem(system: System, columns: number): readonly string[] {
     ...section(
       'Trade-offs (counted, but never a failure)',
       claim.tradeoffs.map((tradeoff) => [tradeoff.name, tradeoff.meaning]),
+    ),
+    ...section(
+      'Settings (--set): the values that runs usually have, and those that the claim covers',
+      settingsOf(system).map(formatSetting),
     ),
     ...section(
       'Variants (--variant): one injected bug each, and the guarantee it breaks',

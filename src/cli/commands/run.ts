@@ -1,5 +1,6 @@
 import { spawn } from 'node:child_process';
-import { DEFAULT_DIRECTORY } from '../../actions/folders.ts';
+import { join } from 'node:path';
+import { DEFAULT_DIRECTORY, DESIGNS_FOLDER } from '../../actions/folders.ts';
 import { finish } from '../../actions/run/finish.ts';
 import { performRuns } from '../../actions/run/perform-runs.ts';
 import type { Run } from '../../definition/run.ts';
@@ -17,12 +18,14 @@ import {
 import { composeHead } from '../../search/campaign/compose-head.ts';
 import { confirmResults } from '../../search/campaign/earlier-results.ts';
 import { ResultsFile } from '../../search/campaign/results-file.ts';
+import { faultsName } from '../../search/plans/setting.ts';
 import { saveShard } from '../../services/atomicity/actions/shards.ts';
 import { updateBaseline } from '../../services/atomicity/actions/update-baseline.ts';
 import { deadlineIn } from '../../support/deadline.ts';
 import { prepareDirectory } from '../../support/prepare-directory.ts';
 import { type CommandDefinition, type CommandInput, forSystems } from '../command.ts';
 import { chooseSeeds, openResults } from '../options/campaign-options.ts';
+import { applyDesigns, COMPARED_RUNS, comparesDesigns } from '../options/designs.ts';
 import { optionNames } from '../options/option.ts';
 import { chooseReporters } from '../options/reporter-options.ts';
 import {
@@ -65,6 +68,7 @@ export const RUN: CommandDefinition<'seeds'> = {
   examples: [
     'capcheck run SYSTEM --faults partition,crash       a reference system',
     'capcheck run SYSTEM --variant NAME                 the same with an injected bug',
+    'capcheck run SYSTEM --set NAME=1,2,3               compare designs',
     'capcheck run ./shop.ts --seeds 1..300              your own services',
     'capcheck run ./shop.ts --variant read-committed    a named export of the file',
     'capcheck run etcd --variant serializable           a real cluster in virtual time',
@@ -93,11 +97,17 @@ export async function run(input: CommandInput<'seeds'>): Promise<number> {
     );
   if (shardOfRun) refuseFlags(given, ['updateBaseline'], 'needs all shards; pass it to `capcheck merge` instead');
   const campaignFlags = shardOfRun ? unsharded : flags;
+  const isComparison = comparesDesigns(flags);
   const results = openResults({ ...input, flags: campaignFlags }, catalog, () => {
     const chosen = chooseSettings(catalog, args, { ...flags, save: isWanted }, seeds.first, deadline);
-    const settings = settingsThatClaim(catalog, chosen, flags.guarantee);
+    const settings = settingsThatClaim(catalog, applyDesigns(catalog, chosen, flags), flags.guarantee);
     const systems = systemsOf(catalog, settings);
     const hasDefaultSeeds = (given.seeds ?? given.seed ?? given.testCount) === undefined;
+    if (isComparison) {
+      const faults = new Set(settings.map(faultsName)).size;
+      const compared = chooseSeeds(forSystems(input, systems, Math.ceil(COMPARED_RUNS / faults)));
+      return composeHead(catalog, settings, compared, campaignFlags);
+    }
     const affordable = hasDefaultSeeds ? affordableSeeds(systems, settings) : undefined;
     const range = chooseSeeds(forSystems(input, systems, affordable ?? sufficientSeeds(systems, settings)));
     return composeHead(catalog, settings, range, { ...campaignFlags, hasDefaultSeeds });
@@ -113,10 +123,18 @@ export async function run(input: CommandInput<'seeds'>): Promise<number> {
     if (!system!.runner.divide || results.numbers.total > 1 || flags.queue !== undefined)
       refuseFlags(given, shardOfRun ? ['shard'] : ['updateBaseline'], 'requires one atomicity test and one seed');
     const save = isWanted || (flags.bin !== undefined && results.numbers.total === 1);
-    const finished = await performRuns(catalog, results, { ...flags, save, deadline, shardOfRun }, terminal);
+    // What an experiment breaks does not belong among the failures in the usual overview.
+    const defaultOut = flags.set && join(DEFAULT_DIRECTORY, DESIGNS_FOLDER);
+    const finished = await performRuns(
+      catalog,
+      results,
+      { ...flags, save, deadline, shardOfRun, defaultOut },
+      terminal,
+    );
     if (finished.lastRun !== undefined) terminal.err(logText(finished.lastRun.run, flags));
     if (shardOfRun && finished.lastRun) saveShard(system!, finished.lastRun.run, finished.directory!, terminal);
-    const { summary, code } = await (flags.updateBaseline ? updateBaseline : finish)(finished, reporters, terminal);
+    const conclude = isComparison ? (await import('../../actions/run/finish-comparison.ts')).finishComparison : finish;
+    const { summary, code } = await (flags.updateBaseline ? updateBaseline : conclude)(finished, reporters, terminal);
     const page = summary.lastRun?.page;
     if (flags.open === true && page !== undefined) openInBrowser(page);
     return code;

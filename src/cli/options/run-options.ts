@@ -12,30 +12,40 @@ const MAX_WORKERS = 256;
 const MAX_RUNS = 1_000_000;
 
 /** Flags that define a plan, without its seed. */
-export const PLAN_OPTIONS: Table<Required<PlanOptions>> = inGroup('Systems and faults:', {
-  variant: text('--variant <name>', "a named export of the test file, or one of the system's injected bugs"),
-  faults: value(
-    '--nemesis, --faults <names>',
-    "a preset, a comma-separated list of faults such as partition,crash, or a schedule such as write-storm,idle; a leading minus leaves a kind out, as in default,-power-loss (see `capcheck list`; default: the test's or variant's own faults, none with --bin, otherwise every supported preset)",
-    (_, given) => faultListName(given),
-  ),
-  scenario: text(
-    '--scenario <name|file>',
-    'inject scripted faults instead of random ones: an incident from `capcheck list`, a JSON file, or inline JSON',
-  ),
-  ops: integerOption(
-    '--ops <count>',
-    'number of operations to plan for the fault phase; clients that get blocked perform fewer',
-    MAX_OPERATIONS,
-  ),
-  outsideFaultModel: optional(
-    text(
-      '--outside-fault-model [name]',
-      "inject only a fault outside the system's fault model (default: the first in `capcheck list SYSTEM`)",
+export const PLAN_OPTIONS: Table<Required<PlanOptions> & { readonly set: readonly Assignment[] }> = inGroup(
+  'Systems and faults:',
+  {
+    variant: text('--variant <name>', "a named export of the test file, or one of the system's injected bugs"),
+    set: repeated(
+      value(
+        '--set <name=values>',
+        'change a setting from `capcheck list SYSTEM`; several values, as in readQuorum=1,2,3 or variant=none,NAME, are compared under the same faults (repeatable)',
+        parseAssignment,
+      ),
     ),
-    true as const,
-  ),
-});
+    faults: value(
+      '--nemesis, --faults <names>',
+      "a preset, a comma-separated list of faults such as partition,crash, or a schedule such as write-storm,idle; a leading minus leaves a kind out, as in default,-power-loss (see `capcheck list`; default: the test's or variant's own faults, none with --bin, otherwise every supported preset)",
+      (_, given) => faultListName(given),
+    ),
+    scenario: text(
+      '--scenario <name|file>',
+      'inject scripted faults instead of random ones: an incident from `capcheck list`, a JSON file, or inline JSON',
+    ),
+    ops: integerOption(
+      '--ops <count>',
+      'number of operations to plan for the fault phase; clients that get blocked perform fewer',
+      MAX_OPERATIONS,
+    ),
+    outsideFaultModel: optional(
+      text(
+        '--outside-fault-model [name]',
+        "inject only a fault outside the system's fault model (default: the first in `capcheck list SYSTEM`)",
+      ),
+      true as const,
+    ),
+  },
+);
 
 export const SEED_OPTIONS = inGroup('Seeds and search:', {
   seed: value('--seed <n>', 'a single seed', parseSeed),
@@ -136,6 +146,18 @@ export const CASE_OPTIONS = {
     'output file for the JSON explanation (default: next to CASE, with .explain in its name)',
   ),
 };
+
+/** A setting, and the values to try, as they were typed. */
+interface Assignment {
+  readonly name: string;
+  readonly values: readonly string[];
+}
+
+function parseAssignment(flag: string, given: string): Assignment {
+  const [, name, list] = /^([^=]+)=(.+)$/.exec(given) ?? [];
+  if (name === undefined) throw new UsageError(`${flag} expects NAME=VALUE or NAME=A,B,C, not "${given}".`);
+  return { name: name.trim(), values: [...new Set(list!.split(',').map((one) => one.trim()))] };
+}
 
 /** Converts milliseconds to microseconds. */
 function parseInstant(flag: string, millis: string): number {

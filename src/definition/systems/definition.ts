@@ -94,7 +94,7 @@ interface Basics<Mechanisms, Drawn>
     Partial<Omit<System, 'name' | 'claim' | 'variants' | 'presets' | 'drawOperations' | 'drawSettings' | 'build'>> {
   /** Picks a run's sizes and timeouts, so that seeds cover several configurations. Default: no settings. */
   drawSettings?(random: Random): Drawn;
-  /** Configuration that variants can override, set to the correct system's values. */
+  /** Configuration that variants can override, with the correct values. `--set` can change numbers and switches. */
   readonly mechanisms?: Mechanisms;
   readonly variants?: readonly VariantDefinition<NoInfer<Mechanisms>>[];
   /** Presets in addition to the built-in ones. */

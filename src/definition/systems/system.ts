@@ -214,13 +214,18 @@ export interface System extends Pick<FaultField, 'primaries' | 'whyImmune' | 'fa
   drawCore?(random: Random, topology: Topology): readonly string[];
   drawTopology(random: Random): Topology;
   drawSettings(random: Random): Settings;
-  /** The values that the claim covers. Plans with other values or unlisted settings are rejected. Default: any. */
+  /** The values that the claim covers. Other values run only if the user sets them. Default: any. */
   readonly settingRanges?: SettingRanges;
   /**
-   * Returns true if the claim covers this topology and these settings, which are already within range. Otherwise
-   * returns the reason to reject the plan, such as `a quorum of 4 exceeds the 3 replicas`. Default: true.
+   * Returns true if the system can be built with this topology and these settings. Otherwise returns the reason to
+   * reject the plan, such as `a quorum of 4 exceeds the 3 replicas`. Default: true.
    */
   supports?(this: void, cluster: Cluster): true | string;
+  /**
+   * Like `supports`, for a cluster that can be built but is too weak for the claim. It runs only with settings that the
+   * user has chosen, so shrinking never ends up there.
+   */
+  covers?(this: void, cluster: Cluster): true | string;
   /** Generates about `count` operations for the fault phase, plus the final operations. */
   drawOperations(
     this: void,

@@ -4,8 +4,9 @@ import { CONVERGENCE, DRAINED_QUEUES, NO_PHANTOM_VALUES, REPLICA_AGREEMENT } fro
 import { BOUNDED_SIBLINGS } from './checks/bounded-siblings.ts';
 import { CONFIGURED_REPLICATION } from './checks/configured-replication.ts';
 import { LOST_SINGLE_COPIES, NO_LOST_ADDITION } from './checks/no-lost-addition.ts';
-import { READ_YOUR_WRITES, STALE_OWN_READS } from './checks/own-updates.ts';
+import { READ_YOUR_WRITES, STALE_OWN_READS, STALE_READS } from './checks/own-updates.ts';
 import { RESURRECTED_ITEMS } from './checks/resurrected-items.ts';
+import { SECOND_COPY, SINGLE_COPIES } from './checks/second-copy.ts';
 import { VOCABULARY } from './operations.ts';
 
 export const CLAIM: Claim = {
@@ -23,13 +24,14 @@ export const CLAIM: Claim = {
     CONVERGENCE,
     REPLICA_AGREEMENT,
     CONFIGURED_REPLICATION,
+    SECOND_COPY,
     READ_YOUR_WRITES,
     NO_PHANTOM_VALUES,
     BOUNDED_SIBLINGS,
     DRAINED_QUEUES,
     LIVENESS,
   ],
-  tradeoffs: [RESURRECTED_ITEMS, STALE_OWN_READS, LOST_SINGLE_COPIES],
+  tradeoffs: [STALE_READS, RESURRECTED_ITEMS, STALE_OWN_READS, SINGLE_COPIES, LOST_SINGLE_COPIES],
   faultModel: {
     faults: [
       ...EVERYDAY_FAULTS,

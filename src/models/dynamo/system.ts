@@ -16,7 +16,7 @@ import { DynamoServer } from './servers/server.ts';
 import { VARIANTS } from './variants.ts';
 import { drawTopology, PHASES, WORKLOAD } from './workload.ts';
 
-/** The supported range of each setting. Background tasks must run often enough to meet the claimed recovery time. */
+/** The range of each setting that the claim covers. Background tasks must run often enough to meet the claimed recovery time. */
 const SETTING_RANGES: SettingRanges = {
   replicas: [2, 9],
   readQuorum: [1, 9],
@@ -55,6 +55,7 @@ export const DYNAMO: DefinedSystem = defineSystem({
   drawSettings: () => ({ ...DEFAULT_CONFIG }),
   settingRanges: SETTING_RANGES,
   supports,
+  covers,
   workload: WORKLOAD,
   build(simulation, plan) {
     const { topology, operations, settings } = plan;
@@ -86,10 +87,15 @@ export const DYNAMO: DefinedSystem = defineSystem({
 });
 
 function supports({ topology: { servers }, settings }: Cluster): true | string {
-  const { replicas, readQuorum, writeQuorum, ...config } = readConfig(settings);
+  const { replicas, readQuorum, writeQuorum } = readConfig(settings);
   const quorum = Math.max(readQuorum, writeQuorum);
   const copies = Math.min(replicas, servers.length);
-  if (quorum > copies) return `a quorum of ${quorum} exceeds the number of replicas, which is ${copies}`;
+  return quorum <= copies || `a quorum of ${quorum} exceeds the number of replicas, which is ${copies}`;
+}
+
+function covers({ topology: { servers }, settings }: Cluster): true | string {
+  const { replicas, readQuorum, writeQuorum, ...config } = readConfig(settings);
+  const copies = Math.min(replicas, servers.length);
   if (readQuorum + writeQuorum <= copies)
     return `readQuorum and writeQuorum must add up to more than the ${copies} replicas, or clients miss their own writes`;
   if (servers.some(({ region }) => region !== servers[0]!.region) && config.replicaTimeoutMicros < ROUND_TRIP_MICROS)

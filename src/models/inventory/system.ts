@@ -63,11 +63,12 @@ export const INVENTORY: DefinedSystem<ExpiryConfig> = defineSystem({
     // The lock of a failed shop must expire in time for overdue reservations to be returned.
     lockLeaseMicros: [10_000, 1_000_000],
   },
-  supports({ topology, settings }) {
+  supports: ({ topology }) => hasRoles(topology, [prefixRole('stock-'), prefixRole('shop-'), prefixRole(SPARE, 0)]),
+  covers({ topology, settings }) {
     const isSpread = new Set(topology.servers.map(({ region }) => region)).size > 1;
     if (isSpread && Number(settings['shards']) > MAX_SPREAD_SHARDS)
       return `across regions, an order cannot gather units from more than ${MAX_SPREAD_SHARDS} shards before its timeout`;
-    return hasRoles(topology, [prefixRole('stock-'), prefixRole('shop-'), prefixRole(SPARE, 0)]);
+    return true;
   },
   workload: WORKLOAD,
   build: buildInventory,

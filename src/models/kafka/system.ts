@@ -51,7 +51,7 @@ export const KAFKA: DefinedSystem<Partial<Config>> = defineSystem<Partial<Config
   title: 'a replicated log with transactions and consumer groups',
   original: ORIGINAL,
   claim: CLAIM,
-  mechanisms: { acks: 'all' },
+  mechanisms: { acksAll: true },
   variants: VARIANTS,
   shares: LARGE_MODEL_SHARES,
   tourVariants: ['no-sequence-numbers'],
@@ -60,7 +60,7 @@ export const KAFKA: DefinedSystem<Partial<Config>> = defineSystem<Partial<Config
   drawTopology,
   drawSettings: drawConfig,
   settingRanges: SETTING_RANGES,
-  supports,
+  covers,
   workload: WORKLOAD,
   build(simulation, plan, mechanisms) {
     const members = plan.topology.servers.map(({ name }) => name);
@@ -99,7 +99,7 @@ function newCluster(members: readonly string[]): MetadataImage {
   return { brokers: {}, partitions: Object.fromEntries(partitions) };
 }
 
-function supports({ topology: { servers }, settings }: Cluster): true | string {
+function covers({ topology: { servers }, settings }: Cluster): true | string {
   const config = readConfig(settings);
   const majority = (servers.length >> 1) + 1;
   if (config.minInsyncReplicas > majority)

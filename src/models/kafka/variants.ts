@@ -31,7 +31,7 @@ export const VARIANTS: readonly VariantDefinition<Partial<Config>>[] = [
     anomaly: 'lost-write',
     guarantee: 'no-lost-record',
     preset: 'flapping',
-    mechanisms: { acks: 1 },
+    mechanisms: { acksAll: false },
   },
   {
     name: 'unclean-election',

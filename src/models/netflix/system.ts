@@ -68,6 +68,7 @@ export const NETFLIX: DefinedSystem = defineSystem({
   drawSettings,
   settingRanges: SETTING_RANGES,
   supports,
+  covers,
   workload: WORKLOAD,
   build: buildNetflix,
 });
@@ -118,14 +119,20 @@ function buildNetflix(simulation: Simulation, plan: SystemPlan): void {
   });
 }
 
-function supports({ topology: { servers, clients }, settings }: Cluster): true | string {
-  const { workMicros } = readConfig(settings);
+function supports({ topology: { servers, clients } }: Cluster): true | string {
   const gateways = servers.filter(({ votes }) => votes);
   const stray = clients.find(({ home }) => gateways.every(({ name }) => name !== home));
   if (stray !== undefined) return `the local server of ${stray.name} must be a gateway, not ${stray.home}`;
   for (const { name, region } of gateways) {
     if (!servers.some((server) => server.region === region && !server.votes && !hasOnlyUsers(server)))
       return `${name} has no profile server in its region`;
+  }
+  return true;
+}
+
+function covers({ topology: { servers, clients }, settings }: Cluster): true | string {
+  const { workMicros } = readConfig(settings);
+  for (const { name } of servers.filter(({ votes }) => votes)) {
     const devices = clients.filter(({ home }) => home === name).length;
     if (sheds('browse', (devices - 1) * workMicros))
       return `the ${devices} devices of ${name} overload it even without faults; lower workMicros, or add gateways`;

@@ -64,6 +64,7 @@ export const RINGPOP: DefinedSystem<Partial<Config>> = defineSystem<Partial<Conf
   drawSettings: () => ({ ...DEFAULT_CONFIG }),
   settingRanges: SETTING_RANGES,
   supports,
+  covers,
   workload: WORKLOAD,
   server(host, { topology, settings, servers: nodes, mechanisms }) {
     const stores = topology.servers.filter(({ votes }) => votes).map(({ name }) => name);
@@ -72,11 +73,15 @@ export const RINGPOP: DefinedSystem<Partial<Config>> = defineSystem<Partial<Conf
   client: (host, { settings, servers }) => new PhoneClient({ host, config: readConfig(settings), nodes: servers }),
 });
 
-function supports({ topology: { servers }, settings }: Cluster): true | string {
-  const config = readConfig(settings);
+function supports({ topology: { servers } }: Cluster): true | string {
   const { length: stores } = servers.filter(TRIP_STORE.has);
   if (stores < PRIMARY_BACKUP_SIZE.min) return 'the trip store needs two voting servers, a primary and a standby';
   if (stores > PRIMARY_BACKUP_SIZE.max) return `the trip store has at most ${PRIMARY_BACKUP_SIZE.max} voting servers`;
+  return true;
+}
+
+function covers({ settings }: Cluster): true | string {
+  const config = readConfig(settings);
   if (config.pingRequestTimeoutMicros < config.pingTimeoutMicros + ROUND_TRIP_MICROS)
     return `pingRequestTimeoutMicros must cover pingTimeoutMicros and a round trip of ${ROUND_TRIP_MICROS} µs, or no helper can report a failed ping`;
   if (config.tryTimeoutMicros < config.forwardTries * (config.forwardTimeoutMicros + ROUND_TRIP_MICROS))

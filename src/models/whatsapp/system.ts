@@ -70,6 +70,7 @@ export const WHATSAPP: DefinedSystem<Config> = defineSystem({
   }),
   settingRanges: SETTING_RANGES,
   supports,
+  covers,
   drawCore: (random, topology) => drawAllButSpares(random, topology, shardRoles(topology)),
   workload: WORKLOAD,
   server(host, { topology, settings, mechanisms: config }) {
@@ -99,9 +100,13 @@ function shardRoles({ servers, clients }: Topology): readonly Role[] {
   }));
 }
 
-function supports({ topology, settings }: Cluster): true | string {
+function supports({ topology }: Cluster): true | string {
   const homeless = topology.clients.find(({ quorum }) => quorum === undefined);
   if (homeless !== undefined) return `${homeless.name} needs a "quorum" that specifies its user's shard`;
+  return hasRoles(topology, [...shardRoles(topology), CHAT, singleRole(PUSH_GATEWAY)]);
+}
+
+function covers({ topology, settings }: Cluster): true | string {
   const limits = numericSettings(['sessionsAtOnce', 'connectionsPerSecond'], settings);
   for (const [region, { length: devices }] of Map.groupBy(topology.clients, (client) => client.region)) {
     const { length: servers } = topology.servers.filter((server) => CHAT.has(server) && server.region === region);
@@ -110,5 +115,5 @@ function supports({ topology, settings }: Cluster): true | string {
     if (devices > servers * limits.connectionsPerSecond * CONNECT_SECONDS)
       return `the chat servers of ${region} cannot admit its ${devices} devices within ${CONNECT_SECONDS} seconds (connectionsPerSecond)`;
   }
-  return hasRoles(topology, [...shardRoles(topology), CHAT, singleRole(PUSH_GATEWAY)]);
+  return true;
 }

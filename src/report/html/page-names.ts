@@ -2,6 +2,7 @@ import { crc32 } from '../../history/bytes.ts';
 import { fileNameOf } from '../../history/text/plain-text.ts';
 import type { RunResult } from '../../search/plans/run-result.ts';
 import { faultsName } from '../../search/plans/setting.ts';
+import type { DesignComparison } from '../compare-designs.ts';
 
 const SAFE = /^[a-z0-9][a-z0-9+-]*$/;
 const LONGEST = 48;
@@ -9,6 +10,12 @@ const LONGEST = 48;
 /** File name of a system's page. */
 export function systemPageName(system: string): string {
   return `system-${safePart(system)}.html`;
+}
+
+/** File name of the page that compares designs, such as `designs-store-readquorum.html`. */
+export function designsPageName({ system, designs }: DesignComparison): string {
+  const settings = new Set(designs.flatMap(({ label }) => label.split(' ').map((one) => one.split('=')[0]!)));
+  return `designs-${safePart([system, ...settings].join('-').toLowerCase())}.html`;
 }
 
 /** A failure report's file name, which is valid on all file systems and in links. */

@@ -412,20 +412,13 @@ main.index { padding-top: 0; max-width: 84rem; }
 th[scope="rowgroup"] { padding-top: 1rem; color: var(--quiet); font-size: .8rem; letter-spacing: .04em; text-transform: uppercase; }
 td .cases, td .cases li { margin: 0; }
 #notes p { white-space: pre-line; }
-.cap-chart { margin: .75rem 0 1.5rem; max-width: 57.5rem; }
-.cap-chart figcaption { margin-top: .5rem; font-size: .875rem; }
-.cap-chart svg { display: block; width: 100%; height: auto; }
-.cap-chart .narrow { display: none; max-width: 28rem; }
-@media (max-width: 50rem) { .cap-chart .wide { display: none; } .cap-chart .narrow { display: block; } }
-.cap-chart .grid { stroke: var(--rule); }
-.cap-chart .leader { stroke: var(--strong-rule); }
-.cap-chart .axis { font-size: 12px; font-weight: 600; }
-.cap-chart .cp { color: var(--network); }
-.cap-chart .ap { color: var(--ok); }
-.cap-chart .system { fill: currentColor; stroke: currentColor; stroke-width: 1.5; }
-.cap-chart .system.few { fill: none; }
-.cap-chart .system text { font-size: 12px; paint-order: stroke; stroke: var(--ground); stroke-width: 3px; }
-.cap-chart .system .violated { fill: var(--bad); }
+.bar-charts { display: grid; grid-template-columns: repeat(auto-fit, minmax(min(22rem, 100%), 1fr)); gap: 1.5rem 3rem; margin: .75rem 0 1.5rem; }
+.bar-chart { display: grid; grid-template-columns: fit-content(55%) minmax(0, 1fr) auto; gap: .25rem .6rem; align-items: center; align-content: start; margin: 0; font-size: .875rem; }
+.bar-chart figcaption { grid-column: 1 / -1; }
+.bar-chart figcaption .quiet { display: block; min-height: 3em; }
+.bar-chart p { display: contents; }
+.bar-chart svg { width: 100%; height: .9rem; fill: var(--ok); border-left: 1px solid var(--strong-rule); }
+.bar-chart .CP svg { fill: var(--network); }
 .heat td { text-align: center; font-variant-numeric: tabular-nums; padding: .4rem .3rem; border-left: 2px solid var(--ground); }
 .heat th[scope="row"] { font-weight: 400; white-space: nowrap; }
 .heat td .quiet { font-size: .8em; color: inherit; }

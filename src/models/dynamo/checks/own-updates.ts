@@ -5,6 +5,7 @@ import {
   type Guarantee,
   type History,
   type Invocation,
+  isAcknowledgedBefore,
   mayPrecede,
   staleReads,
   type Tradeoff,
@@ -36,6 +37,31 @@ export const STALE_OWN_READS: Tradeoff = {
   ...staleReads((history) => ownUpdates(history, () => true)),
   name: 'stale-own-reads',
   meaning: 'reads that miss an acknowledged update by the same client, out of all reads after such an update',
+};
+
+/** Reads of a cart that lack an acknowledged addition by any client, although nobody has tried to remove the item. */
+export const STALE_READS: Tradeoff = {
+  ...staleReads((history) => {
+    const items = [...readCartItems(history).values()].filter(({ add }) => add.outcome === 'ok');
+    const byCart = Map.groupBy(items, ({ cart }) => cart);
+    const read: EntryAccessor = (_, operation) => {
+      const [view] = readCartViews([operation]);
+      if (view === undefined) return [];
+      const shown = new Set(view.items);
+      return (byCart.get(view.cart) ?? [])
+        .filter(
+          ({ add, removes }) =>
+            isAcknowledgedBefore(add, operation) && !removes.some((one) => mayPrecede(one, operation)),
+        )
+        .flatMap(({ add, item }) => visibility(add, shown.has(item)));
+    };
+    const ignore = ['get', 'put', 'delete', 'remove', 'join', 'leave'];
+    return {
+      versioned: true,
+      operations: { reads: { cart: read }, writes: { add: (_, add) => visibility(add) }, ignore },
+    };
+  }),
+  meaning: 'reads of a cart that miss an acknowledged addition, out of all reads after such an addition',
 };
 
 type OwnUpdate = readonly [update: Invocation, isVisible: boolean];

@@ -21,7 +21,7 @@ export const PARTITIONS: readonly string[] = [...ORDERS, BILLS, OFFSETS, TRANSAC
 /** The parameters of a Kafka cluster and its clients. The field names match the plan's settings. */
 export interface Config {
   /** Whether all in-sync replicas must have a record before it is acknowledged, or only the leader. */
-  readonly acks: 'all' | 1;
+  readonly acksAll: boolean;
   /** Minimum of in-sync replicas (min.insync.replicas) for a record with acks=all to be accepted and committed. */
   readonly minInsyncReplicas: number;
   /** Interval of broker heartbeats, and the session timeout at the controller. */
@@ -60,7 +60,7 @@ export interface Config {
   readonly isCooperative: boolean;
 }
 
-export const DURATIONS: Omit<Config, 'acks' | 'isCooperative' | 'isFailbackImmediate' | 'retainedRecords'> = {
+export const DURATIONS: Omit<Config, 'acksAll' | 'isCooperative' | 'isFailbackImmediate' | 'retainedRecords'> = {
   minInsyncReplicas: 2,
   brokerHeartbeatMicros: 150_000,
   brokerSessionMicros: 800_000,
@@ -110,7 +110,7 @@ export function readConfig(settings: Settings): Config {
   const numbers = numericSettings(Object.keys(DURATIONS) as (keyof typeof DURATIONS)[], settings);
   return {
     ...numbers,
-    acks: 'all',
+    acksAll: true,
     retainedRecords: Number(settings['retainedRecords'] ?? Infinity),
     isCooperative: settings['isCooperative'] === true,
     isFailbackImmediate: settings['isFailbackImmediate'] === true,

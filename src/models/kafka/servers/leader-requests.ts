@@ -18,7 +18,7 @@ export function* produce(replica: Replica, request: Produce): Task<ProduceReply>
   if (leadership === undefined) return redirect(replica);
 
   // Check that enough replicas are in sync. Nothing has been appended yet, so a refusal here is definite.
-  if (config.acks === 'all' && !leadership.hasEnoughInsyncReplicas()) {
+  if (config.acksAll && !leadership.hasEnoughInsyncReplicas()) {
     host.reachable('kafka: send rejected below the minimum of in-sync replicas');
     return { status: 'refused', why: 'not enough in-sync replicas', mayRetry: true };
   }
@@ -29,7 +29,7 @@ export function* produce(replica: Replica, request: Produce): Task<ProduceReply>
 
   // Wait for the high watermark to pass the records. If the wait times out, they may still be committed later.
   const last = Math.max(...offsets);
-  if (config.acks === 1 || (yield* replica.awaitCommit(last, config.commitTimeoutMicros)))
+  if (!config.acksAll || (yield* replica.awaitCommit(last, config.commitTimeoutMicros)))
     return { status: 'ok', offsets, leader: host.name };
   return { status: 'unsure', why: 'appended, but replication unconfirmed' };
 }

@@ -150,12 +150,12 @@ function doubtsAbout({ measured: { rows = [] } }: ReportView): readonly string[]
 }
 
 /**
- * The runs by their purpose: `30 runs of correct systems within their fault models and 6 runs with an injected bug
+ * The runs by their purpose: `30 runs within the fault model and 6 runs with an injected bug
  * (kafka).`
  */
 function runsSentence({ correct, variants, outsideFaultModel }: RunGroups, systems: readonly string[]): string {
   const kinds = [
-    [correct, 'of correct systems within their fault models'],
+    [correct, 'within the fault model'],
     [variants, 'with an injected bug'],
     [outsideFaultModel, 'outside a fault model'],
   ] as const;

@@ -45,8 +45,3 @@ export function costsOf(view: ReportView): readonly SystemCost[] {
   });
   return costs.toSorted((a, b) => Number(a.cap === 'AP') - Number(b.cap === 'AP'));
 }
-
-/** Anomalies per 1,000 answered requests. */
-export function anomalyRate({ anomaly: { observed, of } }: SystemCost): number {
-  return of === 0 ? 0 : (1000 * observed) / of;
-}

@@ -22,6 +22,15 @@ export function formatTable(
   });
 }
 
+const TITLE_WIDTH = 9;
+
+/** The head of a table, with its titles broken into short lines, so that they don't widen the columns. */
+export function stackTitles(titles: readonly string[]): readonly (readonly string[])[] {
+  const stacks = titles.map((title) => wrapAnsi(title, TITLE_WIDTH).split('\n'));
+  const height = Math.max(...stacks.map(({ length }) => length));
+  return Array.from({ length: height }, (_, line) => stacks.map((stack) => stack.at(line - height) ?? ''));
+}
+
 /** Breaks a long line between words. The later parts are indented by `hanging` columns. */
 export function wrapLine(line: string, max: number, hanging: number): readonly string[] {
   if (stringWidth(line) <= max || hanging >= max) return [line];

@@ -1,0 +1,71 @@
+import { join } from 'node:path';
+import { systemNamed } from '../../definition/systems/look-up.ts';
+import { countOf } from '../../history/text/plain-text.ts';
+import { compareDesigns, type ComparedDesign, type DesignComparison } from '../../report/compare-designs.ts';
+import { designsPage } from '../../report/html/overview/designs-page.tsx';
+import { casePageName, designsPageName } from '../../report/html/page-names.ts';
+import type { ChosenReporter } from '../../report/reporters/run-reporters.ts';
+import { formatTable, stackTitles, wrapLine } from '../../report/reporters/text/table.ts';
+import { paintVerdict } from '../../report/reporters/text/words.ts';
+import type { Terminal } from '../../report/terminal.ts';
+import { writeOwnFile } from '../../support/own-files.ts';
+import { prepareDirectory } from '../../support/prepare-directory.ts';
+import { keepingViolation } from '../keep-violation.ts';
+import { finish, type Finished } from './finish.ts';
+
+/** Like `finish`, for a campaign of several designs. On the console, one table replaces their scorecards. */
+export async function finishComparison(
+  finished: Finished,
+  reporters: readonly ChosenReporter[],
+  terminal: Terminal,
+): ReturnType<typeof finish> {
+  const { systems, results, directory } = finished;
+  const onConsole = reporters.find(({ name, file }) => name === 'console' && file === undefined);
+  const others = reporters.filter((reporter) => reporter !== onConsole || reporter.isVerbose);
+  const { summary, code } = await finish(finished, others, terminal);
+  if (summary.systems.length === 0) return { summary, code };
+
+  const runs = [...results.outcomes()].flatMap((outcome) => ('result' in outcome ? outcome.result : []));
+  const comparison = compareDesigns(systemNamed(systems, summary.systems[0]!.system), summary, runs);
+  const page = await keepingViolation(summary.verdict, terminal, () => {
+    const path = join(directory!, designsPageName(comparison));
+    prepareDirectory(directory!);
+    writeOwnFile(path, 'page', designsPage(comparison));
+    return path;
+  });
+  const lines = [
+    ...formatComparison(comparison, terminal.columns),
+    ...comparison.designs.flatMap((design) => describeViolations(design, summary.report === null ? null : directory)),
+    '',
+    `comparison: ${page ?? 'not written'}`,
+  ];
+  if (onConsole !== undefined) terminal.out(`${lines.join('\n')}\n`);
+  return { summary, code };
+}
+
+function formatComparison(
+  { method, designs, measures, notes }: DesignComparison,
+  columns = Infinity,
+): readonly string[] {
+  const rows = designs.map(({ label, score }, row) => [
+    label,
+    ...measures.map(({ readings }) => readings[row]?.text ?? '-'),
+    paintVerdict(score.verdict),
+  ]);
+  const head = stackTitles(['design', ...measures.map(({ title }) => title), 'verdict']);
+  return [method, '', ...formatTable([...head, ...rows]), '', ...notes.flatMap((note) => wrapLine(note, columns, 0))];
+}
+
+/** @param pages the folder with the pages of the failures, if they were written */
+function describeViolations({ label, score, failures }: ComparedDesign, pages: string | null): readonly string[] {
+  return score.guarantees
+    .filter(({ verdict }) => verdict === 'violated')
+    .flatMap(({ name, runs }) => {
+      const heading = `${label} violated ${name} in ${countOf(runs.violated, 'run')}`;
+      const shown = failures.find(({ signature }) => signature.guarantee === name);
+      if (shown === undefined) return ['', `${heading}.`];
+      const page = pages === null || shown.hasPage === false ? [] : [join(pages, casePageName(shown.fastest))];
+      const details = [shown.headline ?? shown.message, ...page.map((path) => `report: ${path}`)];
+      return ['', `${heading}:`, ...[...details, `reproduce: ${shown.reproduce}`].map((line) => `  ${line}`)];
+    });
+}

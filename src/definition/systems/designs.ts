@@ -1,0 +1,109 @@
+// A design is a system with some of its settings fixed. Its name says which, as in `dynamo@readQuorum=1@writeQuorum=1`.
+// Plans, cases and results record that name, so they replay with the settings, and never count for the system itself.
+import { UsageError } from '../../support/errors.ts';
+import { UnknownNameError } from '../../support/unknown-name-error.ts';
+import { Random } from '../../workloads/random.ts';
+import type { Settings } from '../plan.ts';
+import type { DefinedSystem } from './definition.ts';
+import type { SettingRanges, System } from './system.ts';
+
+/** A setting that a design can fix. */
+export interface SettingFacts {
+  readonly name: string;
+  readonly type: 'number' | 'boolean';
+  /** The values that runs have by default, in ascending order. Empty if they leave the setting out. */
+  readonly usual: readonly Settings[string][];
+  /** The values that the claim covers, if the system states them. Others run too. */
+  readonly covered: SettingRanges[string] | undefined;
+}
+
+/** Thrown for a value that a setting can't have. */
+export class SettingError extends UsageError {}
+
+const SAMPLED_SEEDS = 100;
+
+/** Lists what a system draws for each run, and those of its mechanisms that are numbers or switches. */
+export function settingsOf(system: System): readonly SettingFacts[] {
+  const { settingRanges = {} } = system;
+  const drawn = Array.from({ length: SAMPLED_SEEDS }, (_, seed) => system.drawSettings(new Random(`sample/${seed}`)));
+  const samples = [...drawn, settableMechanisms(system)];
+  const names = new Set([...Object.keys(settingRanges), ...samples.flatMap(Object.keys)]);
+  return [...names].map((name) => {
+    const usual = [...new Set(samples.flatMap((sample) => sample[name] ?? []))].sort((a, b) => Number(a) - Number(b));
+    const covered = settingRanges[name];
+    const isBoolean = covered === 'boolean' || typeof usual[0] === 'boolean';
+    return { name, type: isBoolean ? 'boolean' : 'number', usual, covered };
+  });
+}
+
+/** A custom runner builds its own nodes, and would ignore a changed mechanism. */
+function settableMechanisms(system: System): Settings {
+  const { definition } = system as Partial<DefinedSystem>;
+  if (definition === undefined || definition.runner !== undefined) return {};
+  const entries = Object.entries(definition.mechanisms ?? {});
+  return Object.fromEntries(entries.filter(([, value]) => typeof value === 'number' || typeof value === 'boolean'));
+}
+
+/**
+ * Returns the design of a system that has these settings in every run. A seed gives it the same workload and faults as
+ * the system. The settings need not be covered by the claim: the checks then say what they break.
+ *
+ * @throws UnknownNameError for an unknown setting; SettingError for a value that makes no sense
+ */
+export function withSettings(system: System, settings: Settings): System {
+  if (Object.keys(settings).length === 0) return system;
+  const { base, settings: earlier } = parseSystemName(system.name);
+  const known = settingsOf(system);
+  for (const [name, value] of Object.entries(settings)) {
+    const facts = known.find((one) => one.name === name);
+    const names = known.map((one) => one.name);
+    if (facts === undefined) throw new UnknownNameError(`${base} setting`, name, names);
+    const expected = whyInvalid(facts, value);
+    if (expected !== undefined) throw new SettingError(`setting ${name} of ${base} must be ${expected}, not ${value}.`);
+    if ((earlier[name] ?? value) !== value)
+      throw new SettingError(`setting ${name} of ${base} is given twice, as ${earlier[name]} and as ${value}.`);
+  }
+  const assignments = Object.entries({ ...earlier, ...settings }).map(([name, value]) => `${name}=${value}`);
+  return { ...system, name: [base, ...assignments.sort()].join('@') };
+}
+
+function whyInvalid({ type, covered }: SettingFacts, value: Settings[string]): string | undefined {
+  if (type === 'boolean') return typeof value === 'boolean' ? undefined : 'true or false';
+  if (typeof covered !== 'object')
+    return Math.abs(Number(value)) <= Number.MAX_SAFE_INTEGER && typeof value === 'number' ? undefined : 'a number';
+  // A count or a period that must be positive for the claim can't be built with zero either.
+  const min = Math.min(covered[0], 1);
+  return Number.isSafeInteger(value) && Number(value) >= min ? undefined : `an integer of at least ${min}`;
+}
+
+/** The parts of a name such as `dynamo@writeQuorum=1+stale-reads`. */
+export interface SystemName {
+  /** The system as it was defined. */
+  readonly base: string;
+  readonly settings: Settings;
+  /** The name without the price. */
+  readonly design: string;
+  /** See `withPrice`. */
+  readonly price: string | undefined;
+}
+
+/** Any other text, which a stored result may have, counts as the name of a system. */
+const DERIVED_NAME = /^(?<design>[^@+]+(?:@[^@+=]+=(?:true|false|-?\d+(?:\.\d+)?(?:e-\d+)?))*)(?:\+(?<price>[\w-]+))?$/;
+
+export function parseSystemName(name: string): SystemName {
+  const { design, price } = DERIVED_NAME.exec(name)?.groups ?? {};
+  if (design === undefined) return { base: name, settings: {}, design: name, price: undefined };
+  const [base = '', ...assignments] = design.split('@');
+  const settings = assignments.map((assignment) => {
+    const [setting = '', value = ''] = assignment.split('=');
+    return [setting, parseSettingValue(setting, value)] as const;
+  });
+  return { base, settings: Object.fromEntries(settings), design, price };
+}
+
+/** @throws SettingError unless the text is a decimal number, `true` or `false` */
+export function parseSettingValue(name: string, text: string): Settings[string] {
+  if (text === 'true' || text === 'false') return text === 'true';
+  if (/^-?\d[\d_]*(\.\d+)?(e-?\d+)?$/.test(text)) return Number(text.replaceAll('_', ''));
+  throw new SettingError(`setting ${name} must be a number, true or false, not "${text}".`);
+}
