@@ -4,6 +4,7 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
+import { parseSystemName } from '../../src/definition/systems/designs.ts';
 import { type CaseFile, writeCase } from '../../src/search/cases/case-file.ts';
 import { explainPlan } from '../../src/search/explain/explain-plan.ts';
 import { explanationPath } from '../../src/search/explain/explanation.ts';
@@ -12,6 +13,7 @@ import { packageFile } from '../../src/support/package-files.ts';
 import { UnknownNameError } from '../../src/support/unknown-name-error.ts';
 import { ALL_SYSTEMS, readCase, simulatePlan, systemNamed, SYSTEMS } from '../../test/helpers/bundled.ts';
 import { findIncidentCase, INCIDENTS } from './incidents.ts';
+import { findPriceCase, isClearPrice } from './prices.ts';
 import { findVariantCase, hasSpareParts } from './variants.ts';
 
 interface Subject {
@@ -36,6 +38,11 @@ const SUBJECTS: readonly Subject[] = [
         find: () => findVariantCase(system, variant),
       })),
   ),
+  ...SYSTEMS.map((system) => ({
+    name: `prices/${system.name}`,
+    selectors: [system.name, 'prices', `prices/${system.name}`],
+    find: () => findPriceCase(system),
+  })),
   ...INCIDENTS.map((incident) => ({
     name: `incidents/${incident.preset}`,
     fixed: `incidents/${incident.preset}-with-${incident.remedy}`,
@@ -54,6 +61,7 @@ async function validCase(name: string): Promise<CaseFile | undefined> {
   const { plan, expected, shrunk } = stored;
   const checked = simulatePlan(plan);
   if (expected === undefined || findAnomaly(checked.result.claimResult, expected) === undefined) return undefined;
+  if (name.startsWith('prices/')) return isClearPrice(stored) ? stored : undefined;
   if (!name.startsWith('incidents/') && !isExampleOf(systemNamed(plan.system), plan.variant, expected))
     return undefined;
   if (simulatePlan({ ...plan, variant: null }).result.claimResult.verdict === 'violated') return undefined;
@@ -102,7 +110,7 @@ async function update({ name, fixed, find }: Subject, isRestarted: boolean): Pro
   const content = kept ?? (await find());
   if (content === undefined) return fail(`${name}: no seed shows the bug`);
   if (kept === undefined) console.log(`${name}: new plan from seed ${content.plan.seed}`);
-  const plan = { ...content.plan, variant: null };
+  const plan = { ...content.plan, system: parseSystemName(content.plan.system).design, variant: null };
   if (simulatePlan(plan).result.claimResult.verdict === 'violated')
     return fail(`${name}: the correct system also fails this plan (seed ${plan.seed}); the case was not recorded`);
   record(name, content);

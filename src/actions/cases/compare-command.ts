@@ -11,7 +11,7 @@ import type { RunResult } from '../../search/plans/run-result.ts';
  */
 export function compareCommand(
   system: System,
-  run: Pick<RunResult, 'variant' | 'outsideFaultModel'>,
+  run: Pick<RunResult, 'system' | 'variant' | 'outsideFaultModel'>,
   caseFile: string,
 ): string | undefined {
   const isEdited = capabilitiesOf(system).isWhiteBox && isBug(run) && differsFromHead(system);

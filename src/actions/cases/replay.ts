@@ -6,7 +6,7 @@ import { canRerun, capabilitiesOf } from '../../definition/systems/look-up.ts';
 import { countOf, partOf } from '../../history/text/plain-text.ts';
 import { writeHistory } from '../../history/write.ts';
 import { caseCommand } from '../../report/command-line.ts';
-import { type FailureCase, isViolated } from '../../report/html/report-view.ts';
+import { type FailureCase, isPrice, isViolated } from '../../report/html/report-view.ts';
 import { writeReportPage } from '../../report/html/write-report.ts';
 import type { ResultEntry } from '../../report/reporters/json.ts';
 import { describeFailure } from '../../report/reporters/text/failure-text.ts';
@@ -160,7 +160,9 @@ async function report(
     ];
     terminal.out(`${lines.join('\n')}\n`);
   }
-  return replayed.code ?? exitCodeOf(verdict);
+  // A price is no failure. Any further guarantee in its result is an implicit one that was violated.
+  const isOnlyPrice = isPrice(shown.result) && score.guarantees.length === 1;
+  return replayed.code ?? (isOnlyPrice ? 0 : exitCodeOf(verdict));
 }
 
 function writeTrace(path: string, { trace }: Run): void {

@@ -68,12 +68,13 @@ function outlineOf({ name, title, original, source, variants, claim }: System): 
   const pick = <T extends object>(list: readonly T[], ...keys: readonly (keyof T)[]): readonly object[] =>
     list.map((one) => Object.fromEntries(keys.map((key) => [key, one[key]])));
   const lists = {
-    guarantees: pick(claim.guarantees, 'name', 'promise', 'property', 'evidence', 'parameters'),
-    tradeoffs: pick(claim.tradeoffs, 'name', 'isAnomaly'),
+    guarantees: pick(claim.guarantees, 'name', 'promise', 'property', 'evidence', 'parameters', 'choice'),
+    tradeoffs: pick(claim.tradeoffs, 'name', 'isAnomaly', 'givesUp'),
     outsideFaultModel: pick(claim.outsideFaultModel, 'name', 'description', 'breaks'),
   };
   const outline = { name, title, original, source, variants: pick(variants, 'name', 'bug', 'guarantee') };
-  return { ...outline, claim: { cap: claim.cap, capOnlyFor: claim.capOnlyFor, statement: claim.statement, ...lists } };
+  const { cap, capOnlyFor, statement, doesNotApply } = claim;
+  return { ...outline, claim: { cap, capOnlyFor, statement, doesNotApply, ...lists } };
 }
 
 /** Judges the runs of one row, as the console would. Of a system that is not loaded, only the name is known. */
@@ -85,7 +86,7 @@ export function judgeRow(
   const { system: name, variant, outsideFaultModel } = runs[0]!;
   const subject = { system: name, variant, outsideFaultModel };
   const score = partialScore(scoreRuns(runs), incomplete);
-  const system = systems.find((one) => one.name === name);
+  const system = attempt(() => systemNamed(systems, name));
   if (system === undefined) {
     const claim = { guarantees: [], tradeoffs: [], outsideFaultModel: [] };
     const facts = { name, variants: [], claim } as unknown as SystemFacts;

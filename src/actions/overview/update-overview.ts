@@ -5,7 +5,7 @@ import type { VerdictKind } from '../../checkers/core/verdict.ts';
 import { canRerun, costOf, systemNamed } from '../../definition/systems/look-up.ts';
 import type { System } from '../../definition/systems/system.ts';
 import { caseCommand } from '../../report/command-line.ts';
-import { type CaseEntry, type FailureCase, isBug, isViolated } from '../../report/html/report-view.ts';
+import { type CaseEntry, type FailureCase, isBug, isPrice, isViolated } from '../../report/html/report-view.ts';
 import { linkCases } from '../../report/html/write-report.ts';
 import type { Terminal } from '../../report/terminal.ts';
 import { hasReport } from '../../search/campaign/stored-results.ts';
@@ -47,7 +47,9 @@ interface Updated {
 
 /** Adds runs and their failures, and finds out what became of the earlier failures. */
 export function updateOverview(directory: string, update: Update, terminal: Terminal): Promise<Updated> {
-  const { systems, failures, examples, unshown, incomplete } = update;
+  const { failures, examples, unshown, incomplete } = update;
+  const priced = examples.flatMap(({ result }) => (isPrice(result) ? systemNamed(update.systems, result.system) : []));
+  const systems = [...update.systems, ...priced];
   return withOverview(directory, systems, terminal, async (earlier = NO_OVERVIEW) => {
     const { rows, results } = addSearches(earlier, update, systems);
     const searched = new Set(rows.filter((row) => !earlier.rows.includes(row)).map(subjectKey));
@@ -77,7 +79,7 @@ export function updateOverview(directory: string, update: Update, terminal: Term
     }
     const overview = { rows, results, cases: [...kept, ...found] };
     saveOverview(directory, overview);
-    const ran = systems.filter(({ name }) => update.rows.some(({ system }) => system === name));
+    const ran = [...systems.filter(({ name }) => update.rows.some(({ system }) => system === name)), ...priced];
     const index = await writeOverview(directory, overview, ran, rows.length === 0 ? { incomplete } : {});
     return { index, stillFailing };
   });

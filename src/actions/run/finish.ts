@@ -2,10 +2,12 @@ import { join } from 'node:path';
 import { judgeScore } from '../../checkers/core/claims/judge.ts';
 import { partialScore, type Score, scoreRuns } from '../../checkers/core/claims/scorecard.ts';
 import { combinedVerdict, describeUnexpected, overallVerdict } from '../../checkers/core/verdict.ts';
+import { parseSystemName } from '../../definition/systems/designs.ts';
 import { systemNamed, variantNamed } from '../../definition/systems/look-up.ts';
 import type { System } from '../../definition/systems/system.ts';
 import { caseCommand } from '../../report/command-line.ts';
-import type { FailureCase } from '../../report/html/report-view.ts';
+import { casePageName } from '../../report/html/page-names.ts';
+import { type FailureCase, isBug } from '../../report/html/report-view.ts';
 import { type ChosenReporter, runReporters } from '../../report/reporters/run-reporters.ts';
 import { caseName, nameSetting, replayCommand } from '../../report/reporters/text/reproduce.ts';
 import { EXIT_INTERNAL, EXIT_INTERRUPTED, EXIT_USAGE, exitCodeOf, type Terminal } from '../../report/terminal.ts';
@@ -33,9 +35,9 @@ import { depthOf } from '../../search/plans/depth.ts';
 import { codeVersion } from '../../search/cases/code-version.ts';
 import { CASE_FILE } from '../../search/cases/saved-run.ts';
 import type { CheckedRun } from '../../search/plans/check-run.ts';
-import type { RunResult } from '../../search/plans/run-result.ts';
 import { noteOnBase } from '../../search/shrink/probe.ts';
 import { adviseOnFileSystem } from '../../search/shrink/shrunk-from.ts';
+import { hasPassed } from '../../support/deadline.ts';
 import { refuseForeignFile } from '../../support/own-files.ts';
 import { prepareDirectory } from '../../support/prepare-directory.ts';
 import { keepingViolation, reportUnwritten } from '../keep-violation.ts';
@@ -85,7 +87,7 @@ export async function summarize(finished: Finished, terminal: Terminal): Promise
   const { head, numbers } = finished.results;
   const planned = numbers.countInShard(head.shard);
   const tally = new CampaignTally(head);
-  const results: RunResult[] | undefined = finished.results instanceof MemoryResults ? [] : undefined;
+  const results: SeedResult[] | undefined = finished.results instanceof MemoryResults ? [] : undefined;
   /** Failing runs that a replay might not reproduce. */
   const originals: SeedResult[] = [];
   for (const whole of finished.results.outcomes()) {
@@ -164,6 +166,7 @@ export async function summarize(finished: Finished, terminal: Terminal): Promise
     lastRun === undefined || directory === null
       ? null
       : await keepingViolation(overall, terminal, () => writeRunPage(systems, lastRun));
+  let prices: readonly FailureCase[] = [];
   const updated = isReported
     ? await keepingViolation(overall, terminal, async () => {
         refuseForeignReport(directory);
@@ -173,7 +176,9 @@ export async function summarize(finished: Finished, terminal: Terminal): Promise
           ...extra.map((one) => overviewRowOf(systemNamed(systems, one.system), one, scoreRuns([one]), undefined)),
         ];
         const unshown = kept.groups.flatMap(({ hasPage, fastest }) => (hasPage === false ? fastest : []));
-        const runs = { results: [...results, ...extra], failures: kept.shown, examples: injected, unshown };
+        prices = await keepPrices(finished, directory, scores, results, terminal);
+        const examples = [...injected, ...prices];
+        const runs = { results: [...results, ...extra], failures: kept.shown, examples, unshown };
         // The report code is loaded lazily, since most passing runs do not need it.
         const { updateOverview } = await import('../overview/update-overview.ts');
         const { deadline, guarantee: guarantees } = finished;
@@ -214,9 +219,31 @@ export async function summarize(finished: Finished, terminal: Terminal): Promise
     ),
     broken,
     canary: canaryReport,
+    prices: (updated ? prices : []).map(({ result }) => ({
+      system: parseSystemName(result.system).design,
+      page: join(directory!, casePageName(result)),
+    })),
     report: updated?.index ?? null,
     lastRun: lastRunFiles,
   };
+}
+
+/** Saves an example of what each system gives up, if the user wants a report, and the system has no failure to show. */
+async function keepPrices(
+  { systems, isReportWanted, deadline, shrink = true }: Finished,
+  directory: string,
+  scores: readonly SystemScore[],
+  results: readonly SeedResult[],
+  { signal }: Terminal,
+): Promise<readonly FailureCase[]> {
+  const prices: FailureCase[] = [];
+  for (const { system } of scores.filter((one) => isBug(one) && one.cap && one.score.verdict !== 'violated')) {
+    if (isReportWanted !== true || signal.aborted || hasPassed(deadline)) break;
+    const { keepPrice } = await import('../overview/examples.ts');
+    const price = await keepPrice(systemNamed(systems, system), results, directory, { shrink, signal });
+    if (price !== undefined) prices.push(price);
+  }
+  return prices;
 }
 
 /** @throws WriteError if the main files of a report would replace files of the user */

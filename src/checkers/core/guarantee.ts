@@ -142,7 +142,10 @@ export interface Tradeoff {
    * by their anomalies. Default: true, unless there is a `rate`.
    */
   readonly isAnomaly?: boolean;
-  readonly measure: (history: History) => Measure;
+  /** Set if each example proves that the history lacks this property. The overview then links to one. */
+  readonly givesUp?: 'linearizability';
+  /** @param isWanted if given, the example should be one that it accepts */
+  readonly measure: (history: History, isWanted?: (example: Sentence) => boolean) => Measure;
 }
 
 /**

@@ -109,12 +109,13 @@ export function staleReads(
   return {
     name: 'stale-reads',
     meaning: `reads that miss an update acknowledged before they began, out of all reads${outOf === 'checked' ? ' after such an update' : ''}`,
-    measure(history) {
+    givesUp: 'linearizability',
+    measure(history, isWanted = () => true) {
       const versions = typeof options === 'function' ? options(history) : options;
       const { stale, [outOf]: of } = findStaleReads(history, { versions: 0 }, versions, 'acknowledgement');
-      const [first] = stale;
+      const examples = stale.values().map((one) => describe(history, one, versions));
       const observed = new Set(stale.map(({ read }) => read.operation)).size;
-      return { observed, of, example: first && describe(history, first, versions) };
+      return { observed, of, example: examples.find(isWanted) };
     },
   };
 }

@@ -6,6 +6,7 @@ import { performRuns } from '../../actions/run/perform-runs.ts';
 import type { Run } from '../../definition/run.ts';
 import { capabilitiesOf } from '../../definition/systems/look-up.ts';
 import { formatLogLine, outputOf } from '../../history/text/output-lines.ts';
+import { isPrice } from '../../report/html/report-view.ts';
 import { settingsThatClaim } from '../../search/campaign/choose-guarantees.ts';
 import {
   affordableSeeds,
@@ -22,6 +23,7 @@ import { faultsName } from '../../search/plans/setting.ts';
 import { saveShard } from '../../services/atomicity/actions/shards.ts';
 import { updateBaseline } from '../../services/atomicity/actions/update-baseline.ts';
 import { deadlineIn } from '../../support/deadline.ts';
+import { UsageError } from '../../support/errors.ts';
 import { prepareDirectory } from '../../support/prepare-directory.ts';
 import { type CommandDefinition, type CommandInput, forSystems } from '../command.ts';
 import { chooseSeeds, openResults } from '../options/campaign-options.ts';
@@ -84,6 +86,9 @@ export async function run(input: CommandInput<'seeds'>): Promise<number> {
   const seeds = chooseSeeds(input);
   if (seeds.first !== seeds.last) refuseFlags(given, LOG_NAMES, 'requires a single seed');
   if (flags.faults === undefined) refuseFlags(given, ['nemesisInterval'], 'requires --faults');
+  const priced = args.find((system) => isPrice({ system }));
+  if (priced !== undefined)
+    throw new UsageError(`a price is no failure to search for; use: replay ${priced} --seed 1.`);
   const catalog = await input.load();
   if (flags.out !== undefined) prepareDirectory(flags.out);
   const isWanted = flags.save ?? flags.open ?? LOG_NAMES.some((name) => name in given);

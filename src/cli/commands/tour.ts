@@ -7,10 +7,10 @@ import type { CommandDefinition } from '../command.ts';
 /** The command that `npm start` runs. */
 export const TOUR: CommandDefinition<'out' | 'seeds'> = {
   description:
-    `Demonstrates the checks for ${CHECKS}. First, it finds deliberately injected bugs, shrinks each failure and writes a report for it. ` +
-    'Then it checks the correct systems for the same properties, their other guarantees and their CAP choice.',
+    `Demonstrates the checks for ${CHECKS}. First, it finds deliberately injected bugs, and writes a report for a small example of each. ` +
+    'Then it checks the correct systems for the same properties, their other guarantees and their CAP choice, and shows what each gives up.',
   options: ['out', 'seeds', 'workers', 'module'],
-  defaults: { out: DEFAULT_DIRECTORY, seeds: '1..7' },
+  defaults: { out: DEFAULT_DIRECTORY, seeds: '1..3' },
   examples: ['capcheck tour --out first-look'],
   run: async ({ flags, load, terminal }) => tour(await load(), flags, wrapping(terminal)),
 };

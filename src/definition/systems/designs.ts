@@ -1,5 +1,6 @@
 // A design is a system with some of its settings fixed. Its name says which, as in `dynamo@readQuorum=1@writeQuorum=1`.
 // Plans, cases and results record that name, so they replay with the settings, and never count for the system itself.
+import { pricesOf } from '../../checkers/core/claims/prices.ts';
 import { UsageError } from '../../support/errors.ts';
 import { UnknownNameError } from '../../support/unknown-name-error.ts';
 import { Random } from '../../workloads/random.ts';
@@ -74,6 +75,20 @@ function whyInvalid({ type, covered }: SettingFacts, value: Settings[string]): s
   // A count or a period that must be positive for the claim can't be built with zero either.
   const min = Math.min(covered[0], 1);
   return Number.isSafeInteger(value) && Number(value) >= min ? undefined : `an integer of at least ${min}`;
+}
+
+/**
+ * Returns the system that is checked only for one of its prices: `refusal`, or the name of a trade-off. It runs the same
+ * code on the same plans.
+ *
+ * @throws UnknownNameError for any other name
+ */
+export function withPrice(system: System, price: string): System {
+  const prices = pricesOf(system.claim);
+  const guarantee = prices.find(({ name }) => name === price);
+  const names = prices.map(({ name }) => name);
+  if (guarantee === undefined) throw new UnknownNameError(`price of ${system.name}`, price, names);
+  return { ...system, name: `${system.name}+${price}`, claim: { ...system.claim, guarantees: [guarantee] } };
 }
 
 /** The parts of a name such as `dynamo@writeQuorum=1+stale-reads`. */

@@ -12,6 +12,11 @@ import { VOCABULARY } from './operations.ts';
 export const CLAIM: Claim = {
   cap: 'AP',
   scope: 'All reads and writes, within and across regions.',
+  doesNotApply: {
+    'external-consistency': 'no transactions',
+    'exactly-once-charging': 'no payments',
+    'exactly-once': 'no messages',
+  },
   statement:
     'Any server that a client can reach accepts its reads and writes, under any partition. An acknowledged ' +
     'addition to a cart survives the loss of any one disk, unless its coordinator could not reach another ' +

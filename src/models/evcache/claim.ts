@@ -20,6 +20,11 @@ export const CLAIM: Claim = {
   cap: 'AP',
   capOnlyFor: 'reads',
   scope: 'Reads, within and across regions. A write fails if it reaches too few copies.',
+  doesNotApply: {
+    'external-consistency': 'no transactions',
+    'exactly-once-charging': 'no payments',
+    'exactly-once': 'no messages',
+  },
   statement:
     'Reads are answered as long as one server is reachable. A replaced or deleted value may be served for at ' +
     'most the lifetime of an entry, and soon after the faults end no two zones have different values. Entries ' +

@@ -24,6 +24,11 @@ export const CLAIM: Claim = {
   cap: 'AP',
   capOnlyFor: 'requests within a region',
   scope: 'Locations, searches and trips within a region. A trip into an unreachable region is refused.',
+  doesNotApply: {
+    'external-consistency': 'no transactions',
+    'exactly-once-charging': 'no payments',
+    'exactly-once': 'no messages',
+  },
   statement:
     'Any server that a client can reach accepts locations, answers searches and books trips within a region, ' +
     'under any partition. A search that cannot reach the owner of a quarter omits its drivers and says so. ' +

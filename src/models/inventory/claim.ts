@@ -16,6 +16,12 @@ const clockErrorMicros = 25_000;
 export const CLAIM: Claim = {
   cap: 'CP',
   scope: 'Reservations and sales, across all servers. A leader that is cut off answers reads until its lease expires.',
+  doesNotApply: {
+    'external-consistency': 'no transactions',
+    'exactly-once-charging': 'no payments',
+    'exactly-once': 'no messages',
+    convergence: 'one primary',
+  },
   statement:
     'Reserved and sold units never exceed the stock. A reservation is held until it expires, and its units are ' +
     'then returned exactly once. A request gets the same answer however often it is retried. When in doubt, ' +

@@ -29,6 +29,7 @@ export const CLAIM: Claim = {
   cap: 'AP',
   capOnlyFor: 'browsing and playing',
   scope: 'Browsing and playing, within and across regions.',
+  doesNotApply: { 'external-consistency': 'no transactions', 'exactly-once-charging': 'no payments' },
   statement:
     'A client that can reach a gateway in any region can browse and play, whatever else is down. Every view is ' +
     'recorded exactly once in its profile, in every region.',

@@ -11,6 +11,11 @@ export const CLAIM: Claim = {
   cap: 'AP',
   capOnlyFor: 'playback',
   scope: 'Playback, from any appliance. Publishing a title needs the origin.',
+  doesNotApply: {
+    'external-consistency': 'no transactions',
+    'exactly-once-charging': 'no payments',
+    'exactly-once': 'no messages',
+  },
   statement:
     'Playback continues, if necessary at a lower quality, as long as one appliance is reachable. A stream never has ' +
     'bytes of another version of its title. Soon after the faults end, each appliance holds the files planned for it.',

@@ -17,6 +17,11 @@ export const CLAIM: Claim = {
   cap: 'AP',
   capOnlyFor: 'locations and searches',
   scope: 'AP for locations and searches, within and across regions. Trips are CP.',
+  doesNotApply: {
+    'external-consistency': 'no transactions',
+    'exactly-once-charging': 'no payments',
+    'exactly-once': 'no messages',
+  },
   statement:
     'Any node that a client can reach accepts driver locations and finds nearby drivers, under any partition. ' +
     'Soon after the faults end, the nodes form one ring again. Regardless of ring membership, a driver is ' +

@@ -16,6 +16,11 @@ const ID_BOUND = { idBoundMicros: 2_000_000 };
 export const CLAIM: Claim = {
   cap: 'AP',
   scope: 'Tweets and timelines, on any server, for as long as its worker id lease lasts.',
+  doesNotApply: {
+    'external-consistency': 'no transactions',
+    'exactly-once-charging': 'no payments',
+    'exactly-once': 'no messages',
+  },
   statement:
     'Any server that a client can reach accepts tweets and serves timelines, under any partition that is shorter ' +
     'than half of its worker id lease. Soon after the faults end, each timeline has the newest tweets of the authors ' +

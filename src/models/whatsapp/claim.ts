@@ -26,6 +26,12 @@ const FULL_SERVERS: Limitation = {
 export const CLAIM: Claim = {
   cap: 'CP',
   scope: "Sends, within the sender's region. Between regions, messages wait in queues.",
+  doesNotApply: {
+    linearizability: 'no registers',
+    'external-consistency': 'no transactions',
+    'exactly-once-charging': 'no payments',
+    convergence: 'one primary',
+  },
   statement:
     "A message that has its first tick is shown to its recipient exactly once, after its sender's earlier " +
     "messages in that chat. The second tick appears only after the recipient's device has the message. A user " +

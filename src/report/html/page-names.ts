@@ -1,3 +1,4 @@
+import { parseSystemName } from '../../definition/systems/designs.ts';
 import { crc32 } from '../../history/bytes.ts';
 import { fileNameOf } from '../../history/text/plain-text.ts';
 import type { RunResult } from '../../search/plans/run-result.ts';
@@ -9,7 +10,7 @@ const LONGEST = 48;
 
 /** File name of a system's page. */
 export function systemPageName(system: string): string {
-  return `system-${safePart(system)}.html`;
+  return `system-${safePart(parseSystemName(system).design)}.html`;
 }
 
 /** File name of the page that compares designs, such as `designs-store-readquorum.html`. */

@@ -6,6 +6,7 @@ import type { SpecName } from '../../checkers/linearizability/specs/catalog.ts';
 import type { Progress } from '../../checkers/progress/measure-progress.ts';
 import type { Run } from '../../definition/run.ts';
 import type { Claim } from '../../definition/systems/claim.ts';
+import { parseSystemName } from '../../definition/systems/designs.ts';
 import type { System } from '../../definition/systems/system.ts';
 import type { History } from '../../history/history.ts';
 import type { BoundaryRow } from '../../search/campaign/boundary.ts';
@@ -76,6 +77,8 @@ export interface ReportView {
   readonly results: readonly RunResult[];
   readonly groups: RunGroups;
   readonly cases: readonly CaseLink[];
+  /** The cases that show what correct systems give up. */
+  readonly prices: readonly CaseLink[];
   /** Names of the systems in the report. */
   readonly names: readonly string[];
   readonly measured: Measured;
@@ -194,9 +197,20 @@ export function groupRuns(results: readonly RunResult[]): RunGroups {
   };
 }
 
-/** Whether a violation would be a bug: the run has no variant, and stays within the fault model. */
-export function isBug({ variant, outsideFaultModel }: Pick<RunResult, 'variant' | 'outsideFaultModel'>): boolean {
-  return variant === null && outsideFaultModel === null;
+/** Whether a violation would be a bug: the run has no variant, stays within the fault model, and shows no price. */
+export function isBug(run: Pick<RunResult, 'system' | 'variant' | 'outsideFaultModel'>): boolean {
+  return run.variant === null && run.outsideFaultModel === null && !isPrice(run);
+}
+
+/** Whether a run was checked for something that its system gives up. See `withPrice`. */
+export function isPrice({ system }: Pick<RunResult, 'system'>): boolean {
+  return parseSystemName(system).price !== undefined;
+}
+
+/** The case that shows a price on the code of a system's runs. */
+export function priceCase(view: ReportView, name: string, price: string | undefined): CaseLink | undefined {
+  const version = correctRow(view, name)?.codeVersion;
+  return view.prices.find(({ result, codeVersion }) => result.system === `${name}+${price}` && codeVersion === version);
 }
 
 /** The search of a correct system within its fault model. */

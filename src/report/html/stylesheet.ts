@@ -397,7 +397,8 @@ main.index { padding-top: 0; max-width: 84rem; }
 .toolbar .filters { margin: 0; }
 .toolbar .filters label { display: flex; flex-flow: row wrap; align-items: center; gap: 0 .5rem; }
 .systems thead th { color: var(--ink); font-size: .9rem; font-weight: 600; vertical-align: top; }
-.systems thead th:nth-child(2) { width: 19%; }
+.systems .absent { color: var(--quiet); font-size: .85rem; }
+.systems .given-up { color: var(--process); }
 .systems small { color: var(--quiet); font-size: .78rem; font-weight: 400; }
 .systems .cap { border: 0; padding: 0; vertical-align: baseline; color: var(--ink); }
 .systems .example { font-size: .78rem; white-space: nowrap; }
@@ -408,7 +409,6 @@ main.index { padding-top: 0; max-width: 84rem; }
   .systems small { display: block; }
   .systems tbody small { margin-top: -.25rem; line-height: 1.25; white-space: normal; }
 }
-@media (min-width: 78rem) { .systems td { white-space: nowrap; } }
 th[scope="rowgroup"] { padding-top: 1rem; color: var(--quiet); font-size: .8rem; letter-spacing: .04em; text-transform: uppercase; }
 td .cases, td .cases li { margin: 0; }
 #notes p { white-space: pre-line; }

@@ -16,6 +16,7 @@ import {
   type FailureCase,
   correctRow,
   groupRuns,
+  isPrice,
   type CheckedHistory,
   type Measured,
   type ReportView,
@@ -150,14 +151,24 @@ export function renderPages(
   read: (file: string) => string | undefined,
 ): readonly Page[] {
   const known = [...(measured.rows ?? []).map(({ system }) => system), ...systems.map(({ name }) => name)];
-  const sorted = sortResults(results, (result) => result, known);
-  const cases = sortResults(links, ({ result }) => result, known);
+  const sorted = sortResults(
+    results.filter((result) => !isPrice(result)),
+    (result) => result,
+    known,
+  );
+  const prices = links.filter(({ result }) => isPrice(result));
+  const cases = sortResults(
+    links.filter((link) => !prices.includes(link)),
+    ({ result }) => result,
+    known,
+  );
   const everyResult = [...sorted, ...cases.map(({ result }) => result)];
   const withErrors = (measured.rows ?? []).filter(({ errors }) => errors !== undefined);
   const view: ReportView = {
     results: sorted,
     groups: groupRuns(sorted),
     cases,
+    prices,
     measured,
     names: [...new Set([...everyResult, ...withErrors].map(({ system }) => system))],
     factsOf: (name) => systems.find((system) => system.name === name),
@@ -169,7 +180,7 @@ export function renderPages(
   const factsOf = (name: string): SystemFacts | undefined =>
     view.factsOf(name) ?? (correctRow(view, name) ?? view.measured.rows?.find(({ system }) => system === name))?.facts;
   return [
-    ...view.cases.flatMap(({ failure, page }) =>
+    ...[...cases, ...prices].flatMap(({ failure, page }) =>
       failure ? { file: page, html: casePage(failure, view.factsOf(failure.result.system)) } : [],
     ),
     ...renewed.map((name) => ({

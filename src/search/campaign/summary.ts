@@ -151,6 +151,8 @@ export interface CampaignSummary {
   readonly parts?: readonly PartResult[];
   readonly broken: readonly ReportedError[];
   readonly canary: CanaryReport | null;
+  /** The pages that show what the systems give up. */
+  readonly prices?: readonly { readonly system: string; readonly page: string }[];
   /** Path of the report's index page; null without a report. */
   readonly report: string | null;
   /** The files of the last run; null unless runs were saved. */

@@ -51,6 +51,8 @@ export interface HistoryClaim extends Vocabulary {
    * `{ write: { 'over quota': 30 }, read: { fallback: 50 } }`. If one rises without a bound, the result is `unknown`.
    */
   readonly maxPercentInFaults?: OutcomeBounds;
+  /** Why some properties in the overview don't apply, in a word or two, as in `{ convergence: 'one copy' }`. */
+  readonly doesNotApply?: Readonly<Partial<Record<NonNullable<Guarantee['property']>['name'], string>>>;
   readonly statement: string;
   /** Notes that appear with every result, such as a way in which a model is stronger than the real system. */
   readonly caveats?: readonly string[];

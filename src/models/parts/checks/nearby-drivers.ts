@@ -5,6 +5,7 @@ import {
   type Invocation,
   type Measure,
   resultOf,
+  type Sentence,
   sentence,
   type Tradeoff,
 } from 'capcheck/unstable/checkers';
@@ -73,23 +74,19 @@ export function missedDrivers(names: LocationNames): Tradeoff {
     meaning:
       'drivers missing from a lookup of their cell, out of all drivers whose last report placed them there and ' +
       'was acknowledged in the preceding five seconds',
-    measure: (history) => measure(findNearbyDrivers(history, names, RECENT_MICROS)),
+    givesUp: 'linearizability',
+    measure: (history, isWanted = () => true) => measure(findNearbyDrivers(history, names, RECENT_MICROS), isWanted),
   };
 }
 
-function measure(due: readonly NearbyDriver[]): Measure {
+function measure(due: readonly NearbyDriver[], isWanted: (example: Sentence) => boolean): Measure {
   const missed = due.filter(({ request, driver }) => {
     const { drivers } = fieldsOf(resultOf(request), '{ cell, drivers }');
     return !(Array.isArray(drivers) && drivers.some((shown: unknown) => nameOf(shown) === driver));
   });
-  const [first] = missed;
-  return {
-    observed: missed.length,
-    of: due.length,
-    example:
-      first &&
-      sentence`${first.request} missed ${cite.value(first.driver)}, although ${first.report} had been acknowledged`,
-  };
+  const describe = ({ request, driver, report }: NearbyDriver): Sentence =>
+    sentence`${request} missed ${cite.value(driver)}, although ${report} had been acknowledged`;
+  return { observed: missed.length, of: due.length, example: missed.values().map(describe).find(isWanted) };
 }
 
 /** Returns the driver's name from a lookup result, where a driver is either a name or a `[name, version]` pair. */

@@ -2,6 +2,7 @@ import type { VNode } from 'preact';
 import { type ClaimResult, describeSkipped } from '../../../checkers/core/claims/claim-result.ts';
 import { shownKind } from '../../../checkers/core/implicit-guarantees.ts';
 import { combinedVerdict } from '../../../checkers/core/verdict.ts';
+import { parseSystemName } from '../../../definition/systems/designs.ts';
 import { sourceLabel } from '../../../history/text/part.ts';
 import { asSentence, countOf, durationText, listText, printable, words } from '../../../history/text/plain-text.ts';
 import type { RunResult } from '../../../search/plans/run-result.ts';
@@ -11,9 +12,10 @@ import { CapMark, Terms, VerdictMark } from '../document.tsx';
 import { NeededExaggerations } from '../exaggerations.tsx';
 import { describeClientView } from '../faults.ts';
 import { systemPageName } from '../page-names.ts';
-import { type CheckedHistory, type FailureCase, isViolated, type SystemFacts } from '../report-view.ts';
+import { type CheckedHistory, type FailureCase, isPrice, isViolated, type SystemFacts } from '../report-view.ts';
 import { Conclusion } from '../sequence/sequence-section.tsx';
 import type { CaseView } from './case-view.ts';
+import { priceTitle, standingOfChoice } from './choice-standing.ts';
 import { CitedSentence } from './cited-sentence.tsx';
 import { failureHeadline, violationSentence } from './headline.ts';
 
@@ -31,9 +33,11 @@ export function CaseHeader({ view, failure, isAlone }: CaseHeaderProps): VNode {
     <header class="headline">
       {!isAlone && <Breadcrumb result={result} />}
       <p class="overline">
-        {result.system}
+        {parseSystemName(result.system).design}
         {result.variant !== null && <> · {result.variant}</>}
-        {witness !== undefined && <> · {words(witness.guarantee)} violated</>}
+        {witness !== undefined && (
+          <> · {isPrice(result) ? priceTitle(system) : `${words(witness.guarantee)} violated`}</>
+        )}
       </p>
       <h1 class="sentence">{witness ? failureHeadline(failure, system) : headlineOf(view)}</h1>
       <WitnessSentence view={view} />
@@ -55,7 +59,7 @@ export function CaseSummary({ view, failure }: Omit<CaseHeaderProps, 'isAlone'>)
   const { witness, system } = view;
   const { result } = failure;
   const standing = standingOf(result, system, view.faults.length > 0);
-  const name = result.system;
+  const name = parseSystemName(result.system).design;
   return (
     <>
       <div class="opening">
@@ -74,7 +78,7 @@ export function CaseSummary({ view, failure }: Omit<CaseHeaderProps, 'isAlone'>)
           <dd>
             {name} <CapMark system={system} />
           </dd>
-          {witness !== undefined && <dt>Guarantee</dt>}
+          {witness !== undefined && <dt>{isPrice(result) ? 'Price' : 'Guarantee'}</dt>}
           {witness !== undefined && (
             <dd>
               {words(witness.guarantee)} <Terms of={view.guarantees.find((one) => one.name === witness.guarantee)} />
@@ -108,7 +112,8 @@ export function CaseSummary({ view, failure }: Omit<CaseHeaderProps, 'isAlone'>)
 export function Breadcrumb({ result: { system, seed } }: { readonly result: RunResult }): VNode {
   return (
     <nav aria-label="Breadcrumb">
-      <a href="index.html">Report</a> / <a href={systemPageName(system)}>{system}</a> / seed {seed}
+      <a href="index.html">Report</a> / <a href={systemPageName(system)}>{parseSystemName(system).design}</a> / seed{' '}
+      {seed}
     </nav>
   );
 }
@@ -143,6 +148,8 @@ interface Standing {
 function standingOf(result: RunResult, system: SystemFacts | undefined, hasFaults: boolean): Standing {
   if (result.outsideFaultModel !== null) return outsideFaultStanding(result, system);
   const { variant } = result;
+  const chosen = variant === null && isViolated(result) ? standingOfChoice(result, system) : undefined;
+  if (chosen !== undefined) return { kind: 'injected', ...chosen };
   if (variant === null && !isViolated(result))
     return {
       kind: 'held',

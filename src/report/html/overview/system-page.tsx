@@ -152,7 +152,8 @@ function TradeoffTable({ view }: { readonly view: ReportView }): VNode | null {
     <Section id="tradeoffs" title="Documented trade-offs">
       <p class="quiet">
         Properties that a system gives up by design. They are measured, and never fail a run. Samples of fewer than{' '}
-        {MIN_SAMPLE} have no percentage.
+        {MIN_SAMPLE} have no percentage. To see one in a run, replay its seed with the trade-off after the system's
+        name, as in <code>{`${view.names[0]}+${tradeoffs[0]!.name}`}</code>.
       </p>
       <ScrollTable caption="Trade-offs observed within the fault model" class="numbers stacked">
         <TableHead

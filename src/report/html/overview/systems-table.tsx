@@ -1,17 +1,13 @@
 import type { VNode } from 'preact';
-import {
-  checkProperty,
-  instancesOf,
-  PROPERTIES,
-  type Property,
-  propertyOf,
-} from '../../../checkers/core/claims/properties.ts';
+import { CAP_COLUMNS, type CapColumn, type Cell } from '../../../checkers/core/claims/cap-table.ts';
+import { REFUSAL } from '../../../checkers/core/claims/prices.ts';
+import { propertyOf } from '../../../checkers/core/claims/properties.ts';
 import type { Score } from '../../../checkers/core/claims/scorecard.ts';
 import type { VerdictKind } from '../../../checkers/core/verdict.ts';
-import { countOf } from '../../../history/text/plain-text.ts';
+import { countOf, countText, words } from '../../../history/text/plain-text.ts';
 import { CapMark, OtherCodeMark, ScrollTable, VerdictMark } from '../document.tsx';
 import { systemPageName } from '../page-names.ts';
-import { correctRow, type ReportView, scoreOf, type SystemFacts } from '../report-view.ts';
+import { correctRow, priceCase, type ReportView, scoreOf, type SystemFacts } from '../report-view.ts';
 import { choiceVerdict } from './choices.tsx';
 import { heldText, notesOn } from './guarantees.tsx';
 
@@ -20,12 +16,12 @@ export function SystemsTable({ view }: { readonly view: ReportView }): VNode {
   const systems = view.names.flatMap((name) => view.factsOf(name) ?? []);
   const hasChoices = systems.some(({ claim }) => claim.cap !== undefined);
   const hasProperties = systems.some(({ claim }) => claim.guarantees.some(propertyOf));
-  const properties = hasProperties ? PROPERTIES : [];
+  const columns = CAP_COLUMNS.filter(({ name }) => hasChoices || (hasProperties && name !== 'choices'));
   const rows = view.names.map((name) => ({ view, name, score: scoreOf(view, name) }));
   // A failure must not be below a screen of green rows.
   rows.sort((a, b) => Number(isInDoubt(b)) - Number(isInDoubt(a)));
   const caption =
-    'Runs without injected bugs, within the fault model. A system has verdicts only for what it claims. Click one to see its evidence.';
+    'Runs without injected bugs, within the fault model. What a system claims is checked; what it gives up is measured. Click a cell to see its evidence.';
   return (
     <section id="systems">
       <ScrollTable caption={caption} class="systems stacked">
@@ -37,7 +33,7 @@ export function SystemsTable({ view }: { readonly view: ReportView }): VNode {
                 CAP choice <small>consistent (CP) or available (AP)</small>
               </th>
             )}
-            {properties.map(({ title, meaning }) => (
+            {columns.map(({ title, meaning }) => (
               <th key={title} scope="col">
                 {title} <small>{meaning}</small>
               </th>
@@ -60,9 +56,9 @@ export function SystemsTable({ view }: { readonly view: ReportView }): VNode {
                     <ChoiceCell {...row} />
                   </td>
                 )}
-                {properties.map((property) => (
-                  <td key={property.name} data-label={property.title}>
-                    <PropertyCell {...row} property={property} />
+                {columns.map((column) => (
+                  <td key={column.name} data-label={column.title}>
+                    <PropertyCell {...row} column={column} />
                   </td>
                 ))}
                 <td data-label="all guarantees">
@@ -100,40 +96,65 @@ function isInDoubt({ score }: Row): boolean {
   return score.verdict === 'violated' || score.verdict === 'unknown';
 }
 
-function ChoiceCell({ view, name }: Row): VNode | null {
+function ChoiceCell({ view, name }: Row): VNode {
   const system = view.factsOf(name);
-  if (system?.claim.cap === undefined) return null;
+  if (system?.claim.cap === undefined) return <span class="absent">none</span>;
   return (
     <>
       <Evidence name={name} section="choices" verdict={choiceVerdict(view, name)} />{' '}
-      <span class="example">
+      <small>
         <CapMark system={system} />
-      </span>{' '}
-      {system.claim.capOnlyFor !== undefined && <small>only for {system.claim.capOnlyFor}</small>}
+      </small>
     </>
   );
 }
 
-function PropertyCell({ view, name, score, property }: Row & { readonly property: Property }): VNode | null {
-  const system = view.factsOf(name);
-  if (system === undefined) return null;
-  const result = checkProperty(property, system.claim, score);
-  if (result === undefined) return null;
-  const wantsInjected = result.verdict !== 'violated' && result.verdict !== 'unknown';
-  const checks = instancesOf(property, system.claim).map((one) => one.name);
+function PropertyCell({ view, name, score, column }: Row & { readonly column: CapColumn }): VNode {
+  const claim = view.factsOf(name)?.claim;
+  if (claim === undefined) return <span class="absent">not loaded</span>;
+  const { claimed, givenUp, whyAbsent } = column.cellOf(claim, score);
+  if (claimed === undefined && givenUp === undefined) return <span class="absent">{whyAbsent}</span>;
+  const wantsInjected = claimed?.verdict !== 'violated' && claimed?.verdict !== 'unknown';
+  const checks = claim.guarantees.filter((one) => propertyOf(one)?.name === column.name).map((one) => one.name);
   const example = view.cases.find(({ result: run, signature, status }) => {
     const isOfKind = run.system === name && run.outsideFaultModel === null && (run.variant !== null) === wantsInjected;
     return isOfKind && status !== 'fixed' && checks.includes(signature?.guarantee ?? '');
   });
   return (
     <>
-      <Evidence name={name} section={property.name} verdict={result.verdict} /> <small>for {result.of}</small>{' '}
+      {claimed && <Evidence name={name} section={column.name} verdict={claimed.verdict} />}{' '}
+      {claimed?.of !== undefined && <small>for {claimed.of}</small>}{' '}
       {example !== undefined && (
         <a class="example" href={example.page}>
           {wantsInjected ? '(see a caught bug)' : '(see the anomaly)'}
         </a>
-      )}
+      )}{' '}
+      {givenUp && <GivenUp view={view} name={name} {...givenUp} />}
     </>
+  );
+}
+
+function GivenUp({ view, name, price, times }: Omit<Row, 'score'> & NonNullable<Cell['givenUp']>): VNode {
+  const shown = priceCase(view, name, price);
+  if (price === undefined || (times === 0 && shown === undefined))
+    return (
+      <div>
+        <span class="quiet">not seen</span> <small>{price ? 'may be given up' : 'no trade-off measures it'}</small>
+      </div>
+    );
+  const isRefusal = price === REFUSAL.name;
+  return (
+    <div>
+      <a
+        class="verdict given-up"
+        href={shown?.page ?? `${systemPageName(name)}#${isRefusal ? 'availability' : 'tradeoffs'}`}
+      >
+        given up{shown && ': see one'}
+      </a>{' '}
+      {times > 0 && (
+        <small>{isRefusal ? `${countText(times)} not served` : `${words(price)}: ${countText(times)}`}</small>
+      )}
+    </div>
   );
 }
 

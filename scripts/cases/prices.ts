@@ -1,0 +1,33 @@
+// Searches a small case in which a correct system pays the price of its CAP choice.
+import { IN_PARTITION, priceOfChoice, timesPaid } from '../../src/checkers/core/claims/prices.ts';
+import { DEFAULT_OPERATIONS } from '../../src/definition/plan.ts';
+import { withPrice } from '../../src/definition/systems/designs.ts';
+import type { System } from '../../src/definition/systems/system.ts';
+import { underLongPartition } from '../../src/search/campaign/long-partition.ts';
+import type { CaseFile } from '../../src/search/cases/case-file.ts';
+import { findPrice } from '../../src/search/cases/find-price.ts';
+import { drawPlan, simulatePlan } from '../../test/helpers/bundled.ts';
+
+const SEEDS = 30;
+const BUDGET = 500;
+
+/** Whether the partition is the only fault, and the cause: the same plan without it pays nothing. */
+export function isClearPrice({ plan, expected }: CaseFile): boolean {
+  if (expected?.kind.endsWith(IN_PARTITION) !== true || plan.faults.length !== 1) return false;
+  const { claimResult } = simulatePlan({ ...plan, faults: [] }).result;
+  const { operations, answered } = claimResult.availabilityCost;
+  return answered === operations && timesPaid(expected.guarantee, claimResult) === 0;
+}
+
+export async function findPriceCase(system: System): Promise<CaseFile | undefined> {
+  const priced = withPrice(system, priceOfChoice(system.claim)!);
+  const usual = { system: system.name, variant: null, outsideFaultModel: null, operations: DEFAULT_OPERATIONS };
+  const [setting] = underLongPartition(system, { ...usual, preset: 'none' });
+  for (let seed = 1; seed <= SEEDS; seed++) {
+    const results = [{ ...simulatePlan(drawPlan({ ...setting!, seed })).result, operations: usual.operations }];
+    if ((await findPrice(priced, results, 0))?.expected?.kind.endsWith(IN_PARTITION) !== true) continue;
+    const found = await findPrice(priced, results, BUDGET);
+    if (found?.shrunk?.end === 'minimal' && isClearPrice(found)) return found;
+  }
+  return undefined;
+}

@@ -1,0 +1,69 @@
+// Cases that are meant to show an anomaly: those of the tour's bugs, and those of the prices of CAP choices.
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { priceOfChoice } from '../../checkers/core/claims/prices.ts';
+import { withPrice } from '../../definition/systems/designs.ts';
+import { canRerun, costOf } from '../../definition/systems/look-up.ts';
+import type { System } from '../../definition/systems/system.ts';
+import { fileNameOf } from '../../history/text/plain-text.ts';
+import { type FailureCase, isBug } from '../../report/html/report-view.ts';
+import { caseName } from '../../report/reporters/text/reproduce.ts';
+import { type CaseFile, caseOf, readCase, writeCase } from '../../search/cases/case-file.ts';
+import { codeVersion } from '../../search/cases/code-version.ts';
+import { findPrice } from '../../search/cases/find-price.ts';
+import type { SeedResult } from '../../search/executors/run-batch.ts';
+import { runPlan } from '../../search/plans/run-plan.ts';
+import { findAnomaly } from '../../search/shrink/signature.ts';
+import { attempt } from '../../support/attempt.ts';
+import { packageFile } from '../../support/package-files.ts';
+import { makeFolderFor } from '../../support/write-atomically.ts';
+import { diagnose } from '../cases/diagnose.ts';
+
+/** A price needs few operations and one fault, so it shrinks quickly. Only models can afford that in a passing search. */
+const PRICE_BUDGET = 100;
+
+/** A case from `histories`, by its path without the ending. A user's own system has none. */
+export function shippedCase(system: System, name: string): CaseFile | undefined {
+  if (system.source?.module !== undefined) return undefined;
+  return attempt(() => readCase([system], fileURLToPath(packageFile(`histories/${name}.case.json`))));
+}
+
+/** Replays a case, and saves it for a page. Undefined if it doesn't show its anomaly on this code. */
+export async function keepExample(
+  system: System,
+  example: CaseFile | undefined,
+  directory: string,
+  name?: string,
+): Promise<FailureCase | undefined> {
+  if (example?.expected === undefined) return undefined;
+  const { plan, expected, shrunk } = example;
+  const checked = await runPlan(system, plan, { trace: true });
+  if (findAnomaly(checked.result.claimResult, expected) === undefined) return undefined;
+  const caseFile = join(directory, 'cases', name ?? caseName(plan));
+  makeFolderFor(caseFile);
+  writeCase(caseFile, { ...caseOf(system, checked), expected, ...(shrunk && { shrunk }) });
+  return diagnose(system, { ...checked, caseFile, codeVersion: codeVersion(system), ...(shrunk && { shrunk }) });
+}
+
+/**
+ * Saves a run that shows the price of a system's CAP choice. Replaying an earlier case is much cheaper than shrinking a
+ * new one, so that comes first.
+ */
+export async function keepPrice(
+  system: System,
+  results: readonly SeedResult[],
+  directory: string,
+  { shrink, signal }: { readonly shrink: boolean; readonly signal: AbortSignal },
+): Promise<FailureCase | undefined> {
+  const price = priceOfChoice(system.claim);
+  const own = results.filter((result) => result.system === system.name && isBug(result));
+  if (price === undefined || own.length === 0 || !canRerun(system) || costOf(system) === 'slow') return undefined;
+  const priced = withPrice(system, price);
+  const name = `${fileNameOf(priced.name)}.json`;
+  const earlier = attempt(() => readCase([priced], join(directory, 'cases', name)));
+  const budget = shrink && costOf(system) === 'fast' ? PRICE_BUDGET : 0;
+  return (
+    (await keepExample(priced, shippedCase(system, `prices/${system.name}`) ?? earlier, directory, name)) ??
+    keepExample(priced, await findPrice(priced, own, budget, signal), directory, name)
+  );
+}

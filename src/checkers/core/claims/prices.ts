@@ -1,0 +1,99 @@
+// What a system gives up on purpose is checked like a guarantee that it never made. So a witness of the price is saved,
+// shrunk, replayed and drawn by the code for failures.
+import { classOf, requiresQuorum } from '../../../history/declarations.ts';
+import type { History, Invocation } from '../../../history/history.ts';
+import { words } from '../../../history/text/plain-text.ts';
+import { type Sentence, sentence } from '../../../history/text/sentence.ts';
+import { isAnswered, requestsOf } from '../../availability/answers.ts';
+import { MinoritySide } from '../../availability/minority-refuses.ts';
+import { Cluster } from '../cluster/cluster.ts';
+import type { Guarantee, Tradeoff } from '../guarantee.ts';
+import { verdictOf } from '../verdict.ts';
+import type { ClaimResult } from './claim-result.ts';
+import type { HistoryClaim } from './history-claim.ts';
+
+/** Ends the kind of a witness that needs a partition. Shrinking keeps the kind, and with it the partition. */
+export const IN_PARTITION = '-in-partition';
+
+/** The price of CP. */
+export const REFUSAL: Guarantee = {
+  name: 'refusal',
+  promise: 'Given up: a client that is cut off from the majority gets an answer.',
+  evidence: 'black-box',
+  anomalies: { [`refusal${IN_PARTITION}`]: 'A client that was cut off from the majority could not be served.' },
+  check(history) {
+    const cluster = Cluster.of(history);
+    const side = cluster && new MinoritySide(history, cluster);
+    const requests = requestsOf(history).filter((request) => requiresQuorum(classOf(history, request)));
+    // An earlier answer shows that the system was running.
+    const lastServed = new Map<number, Invocation>();
+    for (const request of side === undefined ? [] : requests) {
+      const client = cluster!.clientOf(request);
+      const served = lastServed.get(client);
+      if (request.outcome === 'ok') lastServed.set(client, request);
+      if (served === undefined || request.completion === undefined || isAnswered(history, request)) continue;
+      if (!side!.has(request, 0) || !isPartitioned(cluster!, request)) continue;
+      const outcome = request.outcome === 'fail' ? sentence`failed` : sentence`ended without a result`;
+      const text = sentence`${request} ${outcome} while its client could not reach a quorum. Before that, ${served} had succeeded.`;
+      return verdictOf([{ kind: `refusal${IN_PARTITION}`, ...text }], { requests: requests.length });
+    }
+    return verdictOf([], { requests: requests.length });
+  },
+};
+
+function priceOf({ name, meaning, measure, givesUp }: Tradeoff): Guarantee {
+  const what = givesUp === undefined ? `The run shows ${words(name)}` : 'A read missed an acknowledged update';
+  return {
+    name,
+    promise: `Given up, and counted: ${meaning}.`,
+    evidence: 'black-box',
+    anomalies: { [name]: `${what}.`, [name + IN_PARTITION]: `${what} from the other side of a partition.` },
+    check(history) {
+      const isAcross = (example: Sentence): boolean => crossesPartition(history, example);
+      const { of, example = measure(history).example } = measure(history, isAcross);
+      if (example === undefined) return verdictOf([], { opportunities: of });
+      const kind = isAcross(example) ? name + IN_PARTITION : name;
+      return verdictOf([{ kind, ...sentence`${example}.` }], { opportunities: of });
+    },
+  };
+}
+
+function isPartitioned(cluster: Cluster, span: Invocation): boolean {
+  return cluster.statesDuring(span).every(({ partitions }) => partitions > 0);
+}
+
+/** The situation in the proof of the CAP theorem: no message about the first cited operation could reach the last. */
+function crossesPartition(history: History, { operations }: Sentence): boolean {
+  const cluster = Cluster.of(history);
+  const cited = history.invocations.filter(({ invoke, completion = invoke }) =>
+    operations.some((index) => index === invoke.index || index === completion.index),
+  );
+  const [first, last] = [cited[0], cited.at(-1)];
+  if (cluster === undefined || first === undefined || last === undefined) return false;
+  const span = { ...last, invoke: first.invoke };
+  const origin = cluster.topology.homes[cluster.clientOf(first)] ?? '';
+  return (
+    isPartitioned(cluster, span) &&
+    cluster.outOfReach(cluster.clientOf(last), cluster.statesDuring(span)).includes(origin)
+  );
+}
+
+/** All prices that a run can show. */
+export function pricesOf({ tradeoffs }: Pick<HistoryClaim, 'tradeoffs'>): readonly Guarantee[] {
+  return [REFUSAL, ...tradeoffs.map(priceOf)];
+}
+
+/** The name of the price of a claim's CAP choice. Undefined without a choice, or without a trade-off that measures it. */
+export function priceOfChoice({ cap, tradeoffs }: Pick<HistoryClaim, 'cap' | 'tradeoffs'>): string | undefined {
+  if (cap === 'CP') return REFUSAL.name;
+  return cap && tradeoffs.find(({ givesUp }) => givesUp === 'linearizability')?.name;
+}
+
+/** How often some runs paid a price. */
+export function timesPaid(
+  price: string,
+  { availabilityCost, tradeoffs }: Pick<ClaimResult, 'availabilityCost' | 'tradeoffs'>,
+): number {
+  if (price === REFUSAL.name) return availabilityCost.minorityOperations - availabilityCost.minorityAnswered;
+  return tradeoffs.find(({ name }) => name === price)?.observed ?? 0;
+}

@@ -1,0 +1,29 @@
+// An anomaly that follows from a choice is no bug: it is the price of a CAP choice, or of a setting that the user made.
+import { REFUSAL } from '../../../checkers/core/claims/prices.ts';
+import { parseSystemName } from '../../../definition/systems/designs.ts';
+import { listText } from '../../../history/text/plain-text.ts';
+import type { RunResult } from '../../../search/plans/run-result.ts';
+import type { SystemFacts } from '../report-view.ts';
+
+export function priceTitle(system: SystemFacts | undefined): string {
+  return `the price of ${system?.claim.cap ?? 'its design'}`;
+}
+
+/** How a failure's page classifies such an anomaly. Undefined for any other. */
+export function standingOfChoice(
+  result: RunResult,
+  system: SystemFacts | undefined,
+): { readonly title: string; readonly text: string } | undefined {
+  const { base, settings, design, price } = parseSystemName(result.system);
+  const title = `Not a bug, but ${priceTitle(system)}`;
+  if (price === REFUSAL.name)
+    return { title, text: `${design} stays consistent by not serving a client that cannot reach a quorum.` };
+  if (price !== undefined)
+    return { title, text: `${design} allows this, so that it can answer without waiting for other servers.` };
+  const changes = Object.entries(settings).map(([name, value]) => `${name} = ${value}`);
+  if (changes.length === 0) return undefined;
+  return {
+    title: 'Changed settings',
+    text: `This is ${base} with ${listText(changes)}, checked against its usual claim.`,
+  };
+}
