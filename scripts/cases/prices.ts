@@ -11,12 +11,17 @@ import { drawPlan, simulatePlan } from '../../test/helpers/bundled.ts';
 const SEEDS = 30;
 const BUDGET = 500;
 
+/** The two cases in the proof of the CAP theorem: a write that is not served, or a read that misses one. */
+function isTypical(expected: CaseFile['expected']): boolean {
+  return expected !== undefined && expected.kind.endsWith(IN_PARTITION) && !expected.kind.startsWith('unserved-read');
+}
+
 /** Whether the partition is the only fault, and the cause: the same plan without it pays nothing. */
 export function isClearPrice({ plan, expected }: CaseFile): boolean {
-  if (expected?.kind.endsWith(IN_PARTITION) !== true || plan.faults.length !== 1) return false;
+  if (!isTypical(expected) || plan.faults.length !== 1) return false;
   const { claimResult } = simulatePlan({ ...plan, faults: [] }).result;
   const { operations, answered } = claimResult.availabilityCost;
-  return answered === operations && timesPaid(expected.guarantee, claimResult) === 0;
+  return answered === operations && timesPaid(expected!.guarantee, claimResult) === 0;
 }
 
 export async function findPriceCase(system: System): Promise<CaseFile | undefined> {
@@ -25,7 +30,7 @@ export async function findPriceCase(system: System): Promise<CaseFile | undefine
   const [setting] = underLongPartition(system, { ...usual, preset: 'none' });
   for (let seed = 1; seed <= SEEDS; seed++) {
     const results = [{ ...simulatePlan(drawPlan({ ...setting!, seed })).result, operations: usual.operations }];
-    if ((await findPrice(priced, results, 0))?.expected?.kind.endsWith(IN_PARTITION) !== true) continue;
+    if (!isTypical((await findPrice(priced, results, 0))?.expected)) continue;
     const found = await findPrice(priced, results, BUDGET);
     if (found?.shrunk?.end === 'minimal' && isClearPrice(found)) return found;
   }

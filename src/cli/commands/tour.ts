@@ -5,12 +5,13 @@ import type { Terminal } from '../../report/terminal.ts';
 import type { CommandDefinition } from '../command.ts';
 
 /** The command that `npm start` runs. */
-export const TOUR: CommandDefinition<'out' | 'seeds'> = {
+export const TOUR: CommandDefinition<'out'> = {
   description:
     `Demonstrates the checks for ${CHECKS}. First, it finds deliberately injected bugs, and writes a report for a small example of each. ` +
     'Then it checks the correct systems for the same properties, their other guarantees and their CAP choice, and shows what each gives up.',
   options: ['out', 'seeds', 'workers', 'module'],
-  defaults: { out: DEFAULT_DIRECTORY, seeds: '1..3' },
+  defaults: { out: DEFAULT_DIRECTORY },
+  help: { seeds: 'inclusive range of seeds for the correct systems (default: until each claim is tested)' },
   examples: ['capcheck tour --out first-look'],
   run: async ({ flags, load, terminal }) => tour(await load(), flags, wrapping(terminal)),
 };

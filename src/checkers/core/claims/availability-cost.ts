@@ -71,7 +71,7 @@ function measureLatencies(
   return { partitionLatencies: latenciesOf(partitioned), healthyLatencies: latenciesOf(healthy) };
 }
 
-function isRead(history: History, invocation: Invocation): boolean {
+export function isRead(history: History, invocation: Invocation): boolean {
   const { access, requires, readSteps } = classOf(history, invocation);
   if (access === 'read' || readSteps === undefined) return access === 'read';
   if (requires !== 'quorum-to-write') return hasOnlyReads(invocation.invoke.value, readSteps);

@@ -8,7 +8,8 @@ import { isAnswered, requestsOf } from '../../availability/answers.ts';
 import { MinoritySide } from '../../availability/minority-refuses.ts';
 import { Cluster } from '../cluster/cluster.ts';
 import type { Guarantee, Tradeoff } from '../guarantee.ts';
-import { verdictOf } from '../verdict.ts';
+import { type Anomaly, type Verdict, verdictOf } from '../verdict.ts';
+import { isRead } from './availability-cost.ts';
 import type { ClaimResult } from './claim-result.ts';
 import type { HistoryClaim } from './history-claim.ts';
 
@@ -18,36 +19,44 @@ export const IN_PARTITION = '-in-partition';
 /** The price of CP. */
 export const REFUSAL: Guarantee = {
   name: 'refusal',
-  promise: 'Given up: a client that is cut off from the majority gets an answer.',
+  promise: 'A client that is cut off from the majority is served.',
   evidence: 'black-box',
-  anomalies: { [`refusal${IN_PARTITION}`]: 'A client that was cut off from the majority could not be served.' },
-  check(history) {
-    const cluster = Cluster.of(history);
-    const side = cluster && new MinoritySide(history, cluster);
-    const requests = requestsOf(history).filter((request) => requiresQuorum(classOf(history, request)));
-    // An earlier answer shows that the system was running.
-    const lastServed = new Map<number, Invocation>();
-    for (const request of side === undefined ? [] : requests) {
-      const client = cluster!.clientOf(request);
-      const served = lastServed.get(client);
-      if (request.outcome === 'ok') lastServed.set(client, request);
-      if (served === undefined || request.completion === undefined || isAnswered(history, request)) continue;
-      if (!side!.has(request, 0) || !isPartitioned(cluster!, request)) continue;
-      const outcome = request.outcome === 'fail' ? sentence`failed` : sentence`ended without a result`;
-      const text = sentence`${request} ${outcome} while its client could not reach a quorum. Before that, ${served} had succeeded.`;
-      return verdictOf([{ kind: `refusal${IN_PARTITION}`, ...text }], { requests: requests.length });
-    }
-    return verdictOf([], { requests: requests.length });
+  anomalies: {
+    [`unserved-write${IN_PARTITION}`]: 'A client could not write without a quorum.',
+    [`unserved-read${IN_PARTITION}`]: 'A client could not read without a quorum.',
   },
+  check: checkRefusal,
 };
+
+function checkRefusal(history: History): Verdict {
+  const cluster = Cluster.of(history);
+  if (cluster === undefined) return verdictOf([], {}, 'the history records no topology');
+  const side = new MinoritySide(history, cluster);
+  const requests = requestsOf(history).filter((request) => requiresQuorum(classOf(history, request)));
+  // An earlier success shows that the system was running.
+  const lastServed = new Map<number, Invocation>();
+  const writes: Anomaly[] = [];
+  const reads: Anomaly[] = [];
+  for (const request of requests) {
+    const served = lastServed.get(cluster.clientOf(request));
+    if (request.outcome === 'ok') lastServed.set(cluster.clientOf(request), request);
+    if (served === undefined || request.completion === undefined || isAnswered(history, request)) continue;
+    if (!side.has(request, 0) || !isPartitioned(cluster, request)) continue;
+    const outcome = request.outcome === 'fail' ? sentence`failed` : sentence`got no result`;
+    const text = sentence`${request} ${outcome} while its client was cut off from a quorum. Earlier, ${served} had succeeded.`;
+    if (isRead(history, request)) reads.push({ kind: `unserved-read${IN_PARTITION}`, ...text });
+    else writes.push({ kind: `unserved-write${IN_PARTITION}`, ...text });
+  }
+  return verdictOf([...writes, ...reads], { requests: requests.length });
+}
 
 function priceOf({ name, meaning, measure, givesUp }: Tradeoff): Guarantee {
   const what = givesUp === undefined ? `The run shows ${words(name)}` : 'A read missed an acknowledged update';
   return {
     name,
-    promise: `Given up, and counted: ${meaning}.`,
+    promise: `There are no ${words(name)}. The trade-off counts ${meaning}.`,
     evidence: 'black-box',
-    anomalies: { [name]: `${what}.`, [name + IN_PARTITION]: `${what} from the other side of a partition.` },
+    anomalies: { [name]: `${what}.`, [name + IN_PARTITION]: `${what}.` },
     check(history) {
       const isAcross = (example: Sentence): boolean => crossesPartition(history, example);
       const { of, example = measure(history).example } = measure(history, isAcross);

@@ -64,7 +64,7 @@ export function CaseSummary({ view, failure }: Omit<CaseHeaderProps, 'isAlone'>)
     <>
       <div class="opening">
         <div>
-          <Conclusion view={view} />
+          {!isPrice(result) && <Conclusion view={view} />}
           {(witness !== undefined || result.claimResult.verdict === 'holds') && (
             <p class={`standing ${standing.kind}`}>
               <strong>{standing.title}.</strong> {standing.text}

@@ -18,8 +18,13 @@ export function standingOfChoice(
   const title = `Not a bug, but ${priceTitle(system)}`;
   if (price === REFUSAL.name)
     return { title, text: `${design} stays consistent by not serving a client that cannot reach a quorum.` };
-  if (price !== undefined)
-    return { title, text: `${design} allows this, so that it can answer without waiting for other servers.` };
+  const tradeoff = system?.claim.tradeoffs.find(({ name }) => name === price);
+  if (tradeoff?.givesUp !== undefined)
+    return {
+      title,
+      text: `${design} answers without waiting for other servers, and so gives up ${tradeoff.givesUp} here.`,
+    };
+  if (price !== undefined) return { title, text: `${design} documents this as a trade-off.` };
   const changes = Object.entries(settings).map(([name, value]) => `${name} = ${value}`);
   if (changes.length === 0) return undefined;
   return {

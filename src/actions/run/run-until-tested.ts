@@ -1,0 +1,50 @@
+import { checkChoice } from '../../checkers/core/claims/choice.ts';
+import { judgeScore } from '../../checkers/core/claims/judge.ts';
+import { scoreRuns } from '../../checkers/core/claims/scorecard.ts';
+import type { Catalog } from '../../definition/catalog.ts';
+import { systemNamed } from '../../definition/systems/look-up.ts';
+import { MIN_SAMPLE } from '../../report/html/overview/share.tsx';
+import type { Terminal } from '../../report/terminal.ts';
+import { SHARED_SEEDS } from '../../search/campaign/campaign.ts';
+import { composeHead } from '../../search/campaign/compose-head.ts';
+import { MemoryResults } from '../../search/campaign/memory-results.ts';
+import { runCampaign } from '../../search/campaign/run-campaign.ts';
+import type { Executor } from '../../search/executors/executor.ts';
+import type { RunOutcome } from '../../search/executors/run-batch.ts';
+import type { Setting } from '../../search/plans/setting.ts';
+
+const MIN_SEEDS = 2;
+
+/**
+ * Gives each setting a few seeds, and more only while its system has something untested. A fixed number would be too
+ * small for some systems, or waste most of its time on the others.
+ */
+export async function runUntilTested(
+  catalog: Catalog,
+  settings: readonly Setting[],
+  executor: Executor,
+  { signal }: Terminal,
+): Promise<MemoryResults> {
+  const outcomes: RunOutcome[] = [];
+  const shares = settings.map(() => 0);
+  const needsMore = ({ system, scenario }: Setting): boolean => {
+    const { claim } = systemNamed(catalog.systems, system);
+    const own = outcomes.flatMap((outcome) =>
+      'result' in outcome && outcome.result.system === system ? outcome.result : [],
+    );
+    const score = judgeScore(claim, scoreRuns(own), { isNarrowed: true });
+    const { measures, verdict } = checkChoice(claim, score);
+    // A scripted partition adds requests on a minority side. Random faults add the situations that are missing.
+    if (scenario !== undefined) return (measures[0]?.requests ?? MIN_SAMPLE) < MIN_SAMPLE;
+    return verdict === 'vacuous' || score.notTested !== undefined;
+  };
+  for (let round = 0; round < SHARED_SEEDS && !signal.aborted; round++) {
+    const requests = settings.flatMap((setting, i) =>
+      round < MIN_SEEDS || needsMore(setting) ? { ...setting, seed: ++shares[i]! } : [],
+    );
+    await runCampaign(requests, { executor, signal, onOutcome: (outcome) => void outcomes.push(outcome) });
+  }
+  const results = new MemoryResults({ ...composeHead(catalog, settings, { first: 1, last: SHARED_SEEDS }), shares });
+  for (const outcome of outcomes) results.append(outcome);
+  return results;
+}
