@@ -10,6 +10,7 @@ import { countOf, countText, durationText, listText, shareText, words } from '..
 import type { CampaignSummary, KeptGroup } from '../search/campaign/summary.ts';
 import type { RunResult } from '../search/plans/run-result.ts';
 import { faultsName, subjectKey } from '../search/plans/setting.ts';
+import { MIN_SAMPLE } from './html/overview/share.tsx';
 
 /** The value of a measure in some runs. */
 export interface Reading {
@@ -45,7 +46,7 @@ export interface DesignComparison {
   readonly method: string;
   readonly designs: readonly ComparedDesign[];
   readonly measures: readonly ComparedMeasure[];
-  /** How to read the arrows, and which trade-offs no design showed. */
+  /** How to read the arrows, and what the table leaves out. */
   readonly notes: readonly string[];
 }
 
@@ -79,6 +80,7 @@ export function compareDesigns(
   const tradeoffs = claim.tradeoffs.map(measureOf).map(compare);
   const unseen = tradeoffs.filter(({ readings }) => readings.every((reading) => !reading?.value));
   const faults = listText([...new Set(paired[0]?.map(faultsName))]);
+  const untested = [...new Set(summary.systems.flatMap(({ score }) => score.notTested ?? []))];
   const hasVariants = summary.systems.some(({ variant }) => variant !== null);
   return {
     system: parseSystemName(name).base,
@@ -97,6 +99,7 @@ export function compareDesigns(
     notes: [
       `↑ and ↓ mark a difference from the first row that is beyond noise (a sign test, seed by seed, p < ${SIGNIFICANCE}). ` +
         'Other differences may be chance; more --seeds can tell.',
+      ...(untested.length === 0 ? [] : [`Not tested for every design: ${listText(untested)}.`]),
       ...(unseen.length === 0 ? [] : [`No design showed ${listText(unseen.map(({ title }) => title))}.`]),
     ],
   };
@@ -140,7 +143,8 @@ function measureOf({ name, meaning }: Tradeoff): DesignMeasure {
 
 export function readShare({ observed, of }: SampledShare): Reading | undefined {
   if (of === 0) return undefined;
-  return { value: observed / of, text: shareText(observed, of), sample: `${countText(observed)} of ${countText(of)}` };
+  const sample = `${countText(observed)} of ${countText(of)}`;
+  return { value: observed / of, ...(of < MIN_SAMPLE ? { text: sample } : { text: shareText(observed, of), sample }) };
 }
 
 function readLatency(latencies: Latencies, percent: number): Reading | undefined {

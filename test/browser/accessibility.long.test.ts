@@ -41,7 +41,7 @@ describe.skipIf(!HAS_CHROMIUM)(`each kind of page (skipped where there is no ${C
       const page = await visit(file, screen);
       expect(await axeViolations(page)).toEqual([]);
       expect(await overflowOf(page)).toBe(0);
-      const cutOff = await page.evaluate(`[...document.querySelectorAll('svg.linearization text, .cap-chart text')]
+      const cutOff = await page.evaluate(`[...document.querySelectorAll('svg.linearization text')]
         .filter((part) => part.getBoundingClientRect().right > part.closest('svg, .scroll').getBoundingClientRect().right + 1)
         .map((part) => part.textContent)`);
       expect(cutOff).toEqual([]);
@@ -49,10 +49,10 @@ describe.skipIf(!HAS_CHROMIUM)(`each kind of page (skipped where there is no ${C
 
     test('the chart of the index names several systems, and none of its texts overlap', async () => {
       const page = await visit('index.html', screen);
-      const texts = await page.evaluate<TextBox[]>(`[...document.querySelectorAll('.cap-chart text')]
+      const texts = await page.evaluate<TextBox[]>(`[...document.querySelectorAll('.bar-chart p span')]
         .map((text) => ({ ...text.getBoundingClientRect().toJSON(), text: text.textContent }))
         .filter(({ width }) => width > 0)`);
-      expect(texts.filter(({ text }) => /\(\d+\)$/.test(text)).length).toBeGreaterThan(4);
+      expect(texts.filter(({ text }) => /\([AC]P\)$/.test(text)).length).toBeGreaterThan(4);
       expect(overlapping(texts)).toEqual([]);
     });
   });

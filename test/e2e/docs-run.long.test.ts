@@ -119,6 +119,7 @@ test('the vitest example passes', () => {
 test.each([
   'README',
   'docs/tutorials/getting-started',
+  'docs/tutorials/cap-costs',
   'docs/tutorials/check-a-history',
   'docs/how-to/writing-a-runner',
   'docs/reference/convergence',

@@ -41,7 +41,7 @@ describe('capcheck tour', () => {
   });
 
   test('says which requests of dynamodb are available', () => {
-    expect(toured.out).toMatch(/dynamodb .* all answered\s+\(only\s+eventually consistent reads\)/);
+    expect(toured.out).toMatch(/dynamodb .* all\s+answered\s+\(only\s+eventually\s+consistent\s+reads\)/);
   });
 
   test('has Porcupine confirm the stale read', () => {
@@ -49,21 +49,41 @@ describe('capcheck tour', () => {
     expect(readFileSync(join(cwd, page), 'utf8')).toMatch(/>0 of \d+ partitions? linearized completely/);
   });
 
-  test('compares a store that rejects writes with one that accepts them', () => {
-    expect(toured.out).toMatch(/spanner \(CP\) accepted 0 of [1-9]\d+ writes/);
-    expect(toured.out).toMatch(
-      /dynamo \(AP\) accepted (\d+) of \1 writes.*\n.*\n +- removed items that reappear.*: \d+ of \d+ \(\d+ of \d+ without/,
-    );
+  test('ends with a table without blank cells', () => {
+    expect(toured.out).toMatch(/^spanner +CP +given up +holds +holds +no payments .*\ndynamo +AP +holds +given up /m);
+    for (const { name, claim } of SYSTEMS) {
+      const cells = new RegExp(`^${name} +${claim.cap} .*`, 'm').exec(toured.out)![0].split(/  +/);
+      expect(cells).toHaveLength(8);
+      expect(cells.join()).not.toMatch(/not (claimed|seen|run)/);
+    }
+  });
+
+  test('writes a page for the price of each choice, which the index links', () => {
+    const index = readFileSync(join(cwd, 'reports/index.html'), 'utf8');
+    for (const { name, claim } of SYSTEMS) {
+      const page = new RegExp(`its price: reports/(case-${name}\\+.*)`).exec(toured.out)![1]!;
+      expect(index.includes(`href="${page}">given up: see one`), name).toBe(true);
+      const html = readFileSync(join(cwd, 'reports', page), 'utf8');
+      expect(html.includes(`Not a bug, but the price of ${claim.cap}`), name).toBe(true);
+      expect(html.includes('triggered by a partition.</h1>'), name).toBe(true);
+    }
+  });
+
+  test('shrinks its first failure, and says that the other examples are stored ones', () => {
+    const [first, ...others] = toured.out.match(/Found with seed \d+\. [^:]*/g)!;
+    expect(first).toMatch(/Shrunk in \d+ runs/);
+    for (const line of others) expect(line).toContain('Its stored example, replayed');
   });
 
   test('each claimed property holds in the first table of the report, and links only bugs of its system', () => {
     const index = readFileSync(join(cwd, 'reports/index.html'), 'utf8');
     const rows = rowsOf(between(index, '<table', '</table>')).slice(1);
     expect(rows).toHaveLength(SYSTEMS.length);
-    for (const cell of rows.flatMap((row) => row.slice(2, 7))) expect(cell).toMatch(/^$|^✓ holds for /);
+    for (const cell of rows.flatMap((row) => row.slice(2, 8)))
+      expect(cell).toMatch(/^✓ holds|^given up: see one |^\w+ \w+$/);
     for (const row of between(index, '<tbody', '</tbody>').split('</tr>'))
       for (const [link] of row.matchAll(/href="case-[^"]*/g))
-        expect(link).toContain(`case-${/system-([\w-]+)\.html/.exec(row)?.[1]}-`);
+        expect(link).toMatch(new RegExp(`case-${/system-([\w-]+)\.html/.exec(row)?.[1]}[-+]`));
   });
 
   test('finds a bug in every system, and writes its page, which the index links', () => {
@@ -80,7 +100,7 @@ describe('capcheck tour', () => {
   test('describes the cause of each failure, in the same words on the console, on its page and in a replay', async () => {
     const found = [
       ...toured.out.matchAll(
-        /Found with seed \d+: (.*)\n +report: reports\/case-(.*)\.html\n +reproduce: npx capcheck (.*)/g,
+        /Found with seed \d+\. [^:]*: (.*)\n +report: reports\/case-(.*)\.html\n +reproduce: npx capcheck (.*)/g,
       ),
     ];
     expect(found).toHaveLength(toured.out.match(/ --variant /g)!.length);
@@ -98,7 +118,7 @@ describe('capcheck tour', () => {
   test('ends with the correct systems, whose guarantees all hold', () => {
     expect(toured.code).toBe(0);
     for (const { name, claim } of SYSTEMS)
-      expect(toured.out).toMatch(new RegExp(` ${name} +\\w+ +${claim.cap} (stated|inferred) +holds `));
+      expect(toured.out).toMatch(new RegExp(` ${name} \\(\\w+, (stated|inferred)\\): ${claim.cap} holds; `));
     expect(toured.out).toContain('No guarantee was violated in ');
   });
 

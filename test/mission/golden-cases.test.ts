@@ -2,11 +2,13 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
+import { isClearPrice } from '../../scripts/cases/prices.ts';
+import { priceOfChoice } from '../../src/checkers/core/claims/prices.ts';
 import { variantNamed } from '../../src/definition/systems/look-up.ts';
 import type { CheckedRun } from '../../src/search/plans/check-run.ts';
 import { findAnomaly } from '../../src/search/shrink/signature.ts';
 import { packageFile } from '../../src/support/package-files.ts';
-import { readCase, systemNamed, SYSTEMS } from '../helpers/bundled.ts';
+import { readCase, simulatePlan, systemNamed, SYSTEMS } from '../helpers/bundled.ts';
 import { expectRun } from '../helpers/expect-run.ts';
 
 const FOLDER = fileURLToPath(packageFile('histories/'));
@@ -53,7 +55,23 @@ test.each(FAILING.filter(({ name }) => !name.startsWith('incidents/')))(
   },
 );
 
-test.each(CASES.filter(({ content }) => content.plan.variant === null))(
+const PRICES = CASES.filter(({ name }) => name.startsWith('prices/'));
+
+test('every system has a case of the price of its choice', () => {
+  const expected = SYSTEMS.map(({ name, claim }) => `${name}+${priceOfChoice(claim)}`);
+  expect(PRICES.map(({ content }) => content.plan.system).sort()).toEqual(expected.sort());
+});
+
+test.each(PRICES)('$name is caused by its partition, and violates no guarantee', ({ name, content }) => {
+  const { plan, expected } = content;
+  const { run, result } = simulatePlan(plan);
+  expect(findAnomaly(result.claimResult, expected!), describeChange('prices')).toBeDefined();
+  expect(run.digest, describeChange('prices')).toBe(DIGESTS[name]);
+  expect(isClearPrice(content)).toBe(true);
+  expect(violatedIn(simulatePlan({ ...plan, system: name.slice('prices/'.length) }))).toEqual([]);
+});
+
+test.each(CASES.filter((one) => one.content.plan.variant === null && !PRICES.includes(one)))(
   '$name violates nothing, under the plan of the incident',
   ({ name, content: { plan } }) => {
     const incident = FAILING.find((failing) => name.startsWith(`${failing.name}-with-`));

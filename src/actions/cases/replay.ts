@@ -129,6 +129,8 @@ async function report(
   const score = judgeScore(system.claim, scoreRuns(replayed.runs), { isNarrowed: true });
   // A shrunk case may be too small to test anything once its bug is fixed, so the other timings decide.
   const verdict = (rechecked ?? score).verdict;
+  // A price is no failure. Any further guarantee in its result is an implicit one that was violated.
+  const isOnlyPrice = isPrice(shown.result) && score.guarantees.length === 1;
   const givenCase = options.case ?? opened?.path;
   const caseFile = givenCase ?? join(pages ?? '', caseName(shown.result));
   const failure = failureOf(subject, shown, caseFile);
@@ -152,6 +154,7 @@ async function report(
     const lines = [
       ...(rechecked === undefined ? [] : [describeRecheck(rechecked)]),
       isViolated(shown.result) ? describeFailure(failure, system) : describeVerdict(failure, { ...score, verdict }),
+      ...(isOnlyPrice && isViolated(shown.result) ? ['  This is no failure: the system gives it up on purpose.'] : []),
       ...(options.verbose === true ? ['', formatScore('all verdicts:', score, system)] : notesOf(score)),
       ...(schedule === undefined ? [] : [`schedule: ${schedule}`]),
       replayed.conclusion,
@@ -160,8 +163,6 @@ async function report(
     ];
     terminal.out(`${lines.join('\n')}\n`);
   }
-  // A price is no failure. Any further guarantee in its result is an implicit one that was violated.
-  const isOnlyPrice = isPrice(shown.result) && score.guarantees.length === 1;
   return replayed.code ?? (isOnlyPrice ? 0 : exitCodeOf(verdict));
 }
 

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { systemNamed } from '../../definition/systems/look-up.ts';
-import { countOf } from '../../history/text/plain-text.ts';
+import { countOf, listText } from '../../history/text/plain-text.ts';
 import { compareDesigns, type ComparedDesign, type DesignComparison } from '../../report/compare-designs.ts';
 import { designsPage } from '../../report/html/overview/designs-page.tsx';
 import { casePageName, designsPageName } from '../../report/html/page-names.ts';
@@ -56,16 +56,21 @@ function formatComparison(
   return [method, '', ...formatTable([...head, ...rows]), '', ...notes.flatMap((note) => wrapLine(note, columns, 0))];
 }
 
-/** @param pages the folder with the pages of the failures, if they were written */
+/**
+ * What a design breaks, with one example.
+ *
+ * @param pages the folder with the pages of the failures, if they were written
+ */
 function describeViolations({ label, score, failures }: ComparedDesign, pages: string | null): readonly string[] {
-  return score.guarantees
-    .filter(({ verdict }) => verdict === 'violated')
-    .flatMap(({ name, runs }) => {
-      const heading = `${label} violated ${name} in ${countOf(runs.violated, 'run')}`;
-      const shown = failures.find(({ signature }) => signature.guarantee === name);
-      if (shown === undefined) return ['', `${heading}.`];
-      const page = pages === null || shown.hasPage === false ? [] : [join(pages, casePageName(shown.fastest))];
-      const details = [shown.headline ?? shown.message, ...page.map((path) => `report: ${path}`)];
-      return ['', `${heading}:`, ...[...details, `reproduce: ${shown.reproduce}`].map((line) => `  ${line}`)];
-    });
+  const violated = score.guarantees.filter(({ verdict }) => verdict === 'violated');
+  const shown = failures.find(({ shrunk, headline }) => shrunk && headline) ?? failures[0];
+  if (shown === undefined) return [];
+  const counts = violated.map(({ name, runs }) => `${name} in ${countOf(runs.violated, 'run')}`);
+  return [
+    '',
+    `${label} violated ${listText(counts)}:`,
+    `  ${shown.headline ?? shown.message}`,
+    ...(pages === null || shown.hasPage === false ? [] : [`  report: ${join(pages, casePageName(shown.fastest))}`]),
+    `  reproduce: ${shown.reproduce}`,
+  ];
 }

@@ -13,7 +13,7 @@ const GROWING = /Available: (spanner|--variant|init|none|external-consistency|di
 describe('an invalid command line exits with 254 and one sentence', () => {
   test.each([
     [['run', 'spaner'], 'unknown system "spaner". Did you mean "spanner"? Available: …'],
-    [['run', '--sed', '1'], 'unknown option "--sed". Did you mean "--seed"? Available: …'],
+    [['run', '--sead', '1'], 'unknown option "--sead". Did you mean "--seed"? Available: …'],
     [['--vrsion'], 'unknown option "--vrsion". Did you mean "--version"? Available: --version, --help.'],
     [['run', '--engin=redis://me:secret@host:6379'], 'unknown option "--engin=redis://me:***@host:6379". Available: …'],
     [['rnu'], 'unknown command "rnu". Did you mean "run"? Available: …'],

@@ -27,7 +27,7 @@ export function Guarantees({ view }: { readonly view: ReportView }): VNode {
         A guarantee is vacuous in a run that never tested it. Black-box checks use only what clients saw. White-box
         checks also use what servers recorded.
       </p>
-      <ScrollTable caption="Verdicts over all runs of the correct system within its fault model" class="stacked">
+      <ScrollTable caption="Verdicts over all runs within the fault model, without injected bugs" class="stacked">
         <TableHead titles={['guarantee', 'verdict', 'exercised']} />
         {groups.map(({ property, names }) => (
           <tbody key={property?.name} id={property?.name}>

@@ -34,8 +34,8 @@ export function RecallTable({ recall }: { readonly recall: RecallSummary }): VNo
         {blackBox.length > 0 &&
           `Black-box guarantees alone found ${countText(foundBlackBox)} of ${countText(blackBox.length)} in every range. `}
         {accused.length === 0
-          ? `The correct systems had no violation in ${countOf(runs, 'run')}.`
-          : `Violations were reported for correct systems: ${listText([...new Set(accused.map(({ system }) => system))])}.`}
+          ? `Without injected bugs, there was no violation in ${countOf(runs, 'run')}.`
+          : `Violations were reported without an injected bug: ${listText([...new Set(accused.map(({ system }) => system))])}.`}
       </p>
       <ScrollTable caption="Detection of injected bugs" class="numbers">
         <TableHead titles={RECALL_TITLES} classes={{ 'expected violation': 'name', faults: 'name' }} />

@@ -99,11 +99,14 @@ function isInDoubt({ score }: Row): boolean {
 function ChoiceCell({ view, name }: Row): VNode {
   const system = view.factsOf(name);
   if (system?.claim.cap === undefined) return <span class="absent">none</span>;
+  const { cap, capOnlyFor } = system.claim;
   return (
     <>
       <Evidence name={name} section="choices" verdict={choiceVerdict(view, name)} />{' '}
       <small>
         <CapMark system={system} />
+        {/* The next cell says what an AP choice covers. */}
+        {cap === 'CP' && capOnlyFor !== undefined && `, only for ${capOnlyFor}`}
       </small>
     </>
   );

@@ -155,24 +155,10 @@ test('availability counts the runs with faults of the correct systems, on each s
   expect(rowsIn(page('index.html'))).toEqual(rows);
 });
 
-test('the chart puts the available system with anomalies above and to the right of the consistent one', () => {
-  const chart = between(page('index.html'), '<svg class="wide"', '</svg>');
-  const [cp, ap] = [/<rect x="(.*?)" y="(.*?)"/, /<circle cx="(.*?)" cy="(.*?)"/].map((mark) => {
-    const [, x, y] = mark.exec(chart)!.map(Number);
-    return { x: x!, y: y! };
-  });
-  expect(ap!.x - cp!.x).toBeGreaterThan(800);
-  expect(cp!.y - ap!.y).toBeGreaterThan(200);
-  expect(chart).toMatch(/>spanner \(60\) violated<.*>dynamo \(30\)</);
-});
-
-test('systems that answer no write and show no anomaly share one label, which the caption explains', () => {
-  const spanner = SAMPLE_SYSTEMS.find(({ name }) => name === 'spanner')!;
-  const results = [sampleResult(), sampleResult({ system: 'twin' }), sampleDynamoResult()];
-  const { html } = renderReport([...SAMPLE_SYSTEMS, { ...spanner, name: 'twin' }], results, []).at(-1)!;
-  const labels = everyMatch(between(html, '<svg class="wide"', '</svg>'), /text-anchor="\w+">([^<]*(?:\)|systems))</g);
-  expect(labels).toEqual(['2 CP systems', 'dynamo (15)']);
-  expect(textOf(html)).toContain('The 2 CP systems at zero are spanner (15) and twin (15).');
+test('the chart has a labelled bar for each system, with a length in proportion to its value', () => {
+  const chart = between(page('index.html'), '<figure class="bar-chart"', '</figure>');
+  expect(textOf(chart)).toMatch(/spanner \(CP\) ?0 % ?dynamo \(AP\) ?100 %/);
+  expect(everyMatch(chart, /<rect width="(.*?)"/g)).toEqual(['0.0', '100.0']);
 });
 
 test('the chart leaves out a system without a CAP choice', () => {
@@ -180,7 +166,7 @@ test('the chart leaves out a system without a CAP choice', () => {
   const plain = { ...spanner, name: 'plain', claim: { ...spanner.claim, cap: undefined } };
   const results = [sampleResult(), sampleResult({ system: 'plain' }), sampleDynamoResult()];
   const { html } = renderReport([...SAMPLE_SYSTEMS, plain], results, []).at(-1)!;
-  expect(between(html, '<svg class="wide"', '</svg>')).not.toContain('plain');
+  expect(between(html, '<figure class="bar-chart"', '</figure>')).not.toContain('plain');
 });
 
 test('a trade-off that is declared not to be an anomaly is not counted as one', () => {
@@ -261,7 +247,7 @@ test('the index shows additional measurements, and describes those that contradi
   const index = renderReport(SAMPLE_SYSTEMS, RESULTS, [], measured).at(-1)?.html ?? '';
   const recall = between(index, '<section aria-labelledby="recall"', '</section>');
   expect(textOf(recall)).toContain(
-    '1 of 2 were missed in at least one range. The correct systems had no violation in 20 runs.',
+    '1 of 2 were missed in at least one range. Without injected bugs, there was no violation in 20 runs.',
   );
   const lease = ['spanner / hasty-lease', 'external consistency', 'everything', '2 of 3 ranges', '–', '4', '2', '1'];
   expect(rowsOf(recall)).toContainEqual(lease);

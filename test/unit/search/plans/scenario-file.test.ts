@@ -60,10 +60,10 @@ describe('a scenario file', () => {
       failures: { caseFile: string }[];
     };
     expect(document.results).toMatchObject([
-      { system: 'dynamo', variant: 'strict-quorum', scenario: { name: 'two-leaders' } },
+      { system: 'dynamo@writeQuorum=3', variant: 'strict-quorum', scenario: { name: 'two-leaders' } },
     ]);
     const [failure] = document.failures;
-    expect(failure?.caseFile).toContain('dynamo-strict-quorum-two-leaders-');
+    expect(failure?.caseFile).toContain('dynamo@writeQuorum=3-strict-quorum-two-leaders-');
     const replayed = await runCliHere('replay', failure?.caseFile ?? '', '--out', out);
     expect(replayed.out).toContain('identical to the previous run');
     expect(replayed.code).toBe(1);
@@ -163,7 +163,7 @@ describe('a scenario that cannot be used is rejected with file, line and field',
     [
       '"writeQuorum": 3',
       '"writeQuorum": true',
-      'field "workload.settings": setting writeQuorum of dynamo must be an integer from 2 to 9',
+      'field "workload.settings": setting writeQuorum of dynamo must be an integer of at least 1',
     ],
     ['"dynamo"', '"dinamo"', 'line 5, field "system": unknown system "dinamo". Did you mean "dynamo"?'],
     ['strict-quorum', 'strict', 'line 6, field "variant": unknown dynamo variant "strict".'],

@@ -34,13 +34,14 @@ function resultWith(verdicts: Readonly<Record<string, Verdict>>): RunResult {
 
 test('a row has the company, the choice, and a cell for each property', () => {
   const [, row] = rowsOf(tableOf([SYSTEM], [resultWith({ 'linearizable-registers': HOLDS })], []));
-  expect(row?.slice(0, 6)).toEqual([
+  expect(row?.slice(0, 7)).toEqual([
     'spanner Acme',
     '○ vacuous CP inferred',
+    'given up 20 not served',
     '✓ holds for single keys',
     'not run for transactions',
-    '',
-    '',
+    'not claimed',
+    'not claimed',
   ]);
 });
 
@@ -52,7 +53,12 @@ test.each([
 ])('if one instance of a property holds and another %s, its cell says %s', (_, cell, refund) => {
   const claim = { ...SYSTEM.claim, guarantees: guaranteesNamed('exactly-once-charge', 'exactly-once-refund') };
   const result = resultWith({ 'exactly-once-charge': HOLDS, ...(refund && { 'exactly-once-refund': refund }) });
-  expect(rowsOf(tableOf([{ ...SYSTEM, claim }], [result], []))[1]?.[4]).toBe(`${cell} for charges, refunds`);
+  expect(rowsOf(tableOf([{ ...SYSTEM, claim }], [result], []))[1]?.[5]).toBe(`${cell} for charges, refunds`);
+});
+
+test('a claim can say why a property does not apply', () => {
+  const claim = { ...SYSTEM.claim, doesNotApply: { 'exactly-once-charging': 'no payments' } };
+  expect(rowsOf(tableOf([{ ...SYSTEM, claim }], [sampleResult()], []))[1]?.[5]).toBe('no payments');
 });
 
 test('nothing holds in an incomplete report, or for variants alone', () => {
@@ -66,7 +72,7 @@ test('a cell links a bug that its check caught, but never that of another system
   expect(
     rowsOf(table)
       .slice(1)
-      .map((row) => row.slice(2, 4)),
+      .map((row) => row.slice(3, 5)),
   ).toEqual([
     ['✓ holds for single keys (see a caught bug)', '✓ holds for transactions'],
     ['✓ holds for single keys', '✓ holds for transactions'],

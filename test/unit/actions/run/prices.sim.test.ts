@@ -1,0 +1,70 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { finish } from '../../../../src/actions/run/finish.ts';
+import { performRuns } from '../../../../src/actions/run/perform-runs.ts';
+import type { System } from '../../../../src/definition/systems/system.ts';
+import { composeHead } from '../../../../src/search/campaign/compose-head.ts';
+import { underLongPartition } from '../../../../src/search/campaign/long-partition.ts';
+import { MemoryResults } from '../../../../src/search/campaign/memory-results.ts';
+import { readCaseFile } from '../../../../src/search/cases/case-file.ts';
+import { gossipStore, quorumStore } from '../../../helpers/cap-designs.ts';
+import { between, rowsOf } from '../../../helpers/report/html.ts';
+import { runCliHere } from '../../../helpers/run-cli-here.ts';
+import { temporaryFolder } from '../../../helpers/temporary-folder.ts';
+
+/** Runs a system that is not bundled, with a report. Returns the exit code and the cells of its row. */
+async function report(system: System, out: string, isPartitioned: boolean) {
+  const catalog = { systems: [system], defaults: [system], variants: new Map(), modules: [] };
+  const calm = { system: system.name, variant: null, preset: 'none', outsideFaultModel: null, operations: 200 };
+  const settings = isPartitioned ? underLongPartition(system, calm) : [calm];
+  const results = new MemoryResults(composeHead(catalog, settings, { first: 1, last: 5 }));
+  const ignore = () => undefined;
+  const { signal } = new AbortController();
+  const terminal = { out: ignore, err: ignore, annotate: ignore, isInteractive: false, signal };
+  const { code } = await finish(await performRuns(catalog, results, { out, workers: 1 }, terminal), [], terminal);
+  const index = readFileSync(join(out, 'index.html'), 'utf8');
+  const [[, , answers, linearizability, ...others] = []] = rowsOf(between(index, '<tbody', '</tbody>'));
+  return { code, index, answers, linearizability, others };
+}
+
+test.each([
+  ['CP', quorumStore({}), 'refusal', 'answers'],
+  ['AP', gossipStore({}), 'stale-reads', 'linearizability'],
+] as const)('%s gets a shrunk case and a page of its price from the claim alone', async (cap, system, price, cell) => {
+  const out = temporaryFolder();
+  const row = await report(system, out, true);
+  expect(row.code).toBe(0);
+  expect(row[cell]).toMatch(/^given up: see one /);
+  expect(row.others).not.toContain('');
+  expect(row.index).toContain('No guarantee was violated in 5 runs');
+
+  const { plan, expected } = readCaseFile(join(out, 'cases', `design+${price}.json`));
+  expect(expected?.kind).toMatch(/-in-partition$/);
+  expect(plan.faults.map(({ kind }) => kind)).toEqual(['partition']);
+  expect(plan.operations.length).toBeLessThanOrEqual(3);
+  const page = /href="([^"]*)">given up/.exec(row.index)![1]!;
+  expect(readFileSync(join(out, page), 'utf8')).toContain(`Not a bug, but the price of ${cap}`);
+});
+
+test('a price that no run has paid is not seen, and has no page', async () => {
+  const out = temporaryFolder();
+  expect((await report(quorumStore({}), out, false)).answers).toMatch(/^not seen/);
+  expect(readdirSync(out).filter((name) => name.startsWith('case'))).toEqual([]);
+});
+
+test('replaying a price exits with 0, and neither that nor `report` makes it a failure', async () => {
+  const out = temporaryFolder();
+  await runCliHere('run', 'dynamo', '--faults', 'split-brain', '--seeds', '1..3', '--workers', '1', '--out', out);
+  const replayed = await runCliHere('replay', join(out, 'cases/dynamo+stale-reads.json'), '--out', out);
+  expect(replayed).toMatchObject({ code: 0, out: expect.stringContaining('This is no failure') });
+  expect((await runCliHere('report', out)).code).toBe(0);
+  const index = readFileSync(join(out, 'index.html'), 'utf8');
+  expect(index).toContain('No guarantee was violated in 3 runs');
+  expect(index).toContain('given up: see one');
+  expect(rowsOf(between(index, '<tbody', '</tbody>'))).toHaveLength(1);
+});
+
+test('a price is not something to search for', async () => {
+  expect(await runCliHere('run', 'dynamo+stale-reads')).toMatchObject({ code: 254 });
+});
