@@ -40,7 +40,7 @@ export function settingsOf(system: System): readonly SettingFacts[] {
 /** A custom runner builds its own nodes, and would ignore a changed mechanism. */
 function settableMechanisms(system: System): Settings {
   const { definition } = system as Partial<DefinedSystem>;
-  if (definition === undefined || definition.runner !== undefined) return {};
+  if (definition === undefined || system.runner.capabilities?.isWhiteBox !== true) return {};
   const entries = Object.entries(definition.mechanisms ?? {});
   return Object.fromEntries(entries.filter(([, value]) => typeof value === 'number' || typeof value === 'boolean'));
 }

@@ -1,10 +1,13 @@
 import { describe, expect, test } from 'vitest';
 import { STALE_HOME_PAGES } from '../../../../../src/models/netflix/checks/stale-home-pages.ts';
 import { tradeoffsNamed } from '../../../../helpers/bundled-guarantees.ts';
+import { systemNamed } from '../../../../helpers/bundled.ts';
 import { Recording } from '../../../../helpers/recording.ts';
 
 function measured(name: string, recording: Recording): string {
-  const measure = tradeoffsNamed(name)[0]?.measure(recording.history());
+  // Several systems have stale reads of their own kind.
+  const [tradeoff] = name === 'stale-reads' ? systemNamed('dynamodb').claim.tradeoffs : tradeoffsNamed(name);
+  const measure = tradeoff?.measure(recording.history());
   return `${measure?.observed} of ${measure?.of}`;
 }
 
