@@ -13,7 +13,7 @@ import { faultsName, subjectKey } from '../search/plans/setting.ts';
 import { MIN_SAMPLE } from './html/overview/share.tsx';
 
 /** The value of a measure in some runs. */
-export interface Reading {
+export interface MeasuredValue {
   readonly value: number;
   readonly text: string;
   /** Such as `12 of 480`. */
@@ -24,13 +24,13 @@ interface DesignMeasure {
   readonly title: string;
   readonly meaning: string;
   /** Undefined if the runs have no data. */
-  read(this: void, score: Score): Reading | undefined;
+  read(this: void, score: Score): MeasuredValue | undefined;
 }
 
 /** One measure of all designs. */
 export interface ComparedMeasure extends Pick<DesignMeasure, 'title' | 'meaning'> {
   /** For each design. The arrow is there if the difference from the first design is beyond noise. */
-  readonly readings: readonly (Reading | undefined)[];
+  readonly readings: readonly (MeasuredValue | undefined)[];
 }
 
 export interface ComparedDesign {
@@ -141,13 +141,13 @@ function measureOf({ name, meaning }: Tradeoff): DesignMeasure {
   };
 }
 
-export function readShare({ observed, of }: SampledShare): Reading | undefined {
+export function readShare({ observed, of }: SampledShare): MeasuredValue | undefined {
   if (of === 0) return undefined;
   const sample = `${countText(observed)} of ${countText(of)}`;
   return { value: observed / of, ...(of < MIN_SAMPLE ? { text: sample } : { text: shareText(observed, of), sample }) };
 }
 
-function readLatency(latencies: Latencies, percent: number): Reading | undefined {
+function readLatency(latencies: Latencies, percent: number): MeasuredValue | undefined {
   const value = percentileOf(latencies, percent);
   return value === undefined ? undefined : { value, text: durationText(Number(value.toPrecision(2))) };
 }

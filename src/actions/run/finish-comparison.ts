@@ -26,7 +26,9 @@ export async function finishComparison(
   if (summary.systems.length === 0) return { summary, code };
 
   const runs = [...results.outcomes()].flatMap((outcome) => ('result' in outcome ? outcome.result : []));
-  const comparison = compareDesigns(systemNamed(systems, summary.systems[0]!.system), summary, runs);
+  // A campaign leaves its pages to `capcheck report`.
+  const failures = summary.failures.map((one) => (summary.report === null ? { ...one, hasPage: false as const } : one));
+  const comparison = compareDesigns(systemNamed(systems, summary.systems[0]!.system), { ...summary, failures }, runs);
   const page = await keepingViolation(summary.verdict, terminal, () => {
     const path = join(directory!, designsPageName(comparison));
     prepareDirectory(directory!);
@@ -35,7 +37,7 @@ export async function finishComparison(
   });
   const lines = [
     ...formatComparison(comparison, terminal.columns),
-    ...comparison.designs.flatMap((design) => describeViolations(design, summary.report === null ? null : directory)),
+    ...comparison.designs.flatMap((design) => describeViolations(design, directory!)),
     '',
     `comparison: ${page ?? 'not written'}`,
   ];
@@ -56,12 +58,8 @@ function formatComparison(
   return [method, '', ...formatTable([...head, ...rows]), '', ...notes.flatMap((note) => wrapLine(note, columns, 0))];
 }
 
-/**
- * What a design breaks, with one example.
- *
- * @param pages the folder with the pages of the failures, if they were written
- */
-function describeViolations({ label, score, failures }: ComparedDesign, pages: string | null): readonly string[] {
+/** What a design breaks, with one example. */
+function describeViolations({ label, score, failures }: ComparedDesign, pages: string): readonly string[] {
   const violated = score.guarantees.filter(({ verdict }) => verdict === 'violated');
   const shown = failures.find(({ shrunk, headline }) => shrunk && headline) ?? failures[0];
   if (shown === undefined) return [];
@@ -70,7 +68,7 @@ function describeViolations({ label, score, failures }: ComparedDesign, pages: s
     '',
     `${label} violated ${listText(counts)}:`,
     `  ${shown.headline ?? shown.message}`,
-    ...(pages === null || shown.hasPage === false ? [] : [`  report: ${join(pages, casePageName(shown.fastest))}`]),
+    ...(shown.hasPage === false ? [] : [`  report: ${join(pages, casePageName(shown.fastest))}`]),
     `  reproduce: ${shown.reproduce}`,
   ];
 }

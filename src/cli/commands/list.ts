@@ -1,4 +1,4 @@
-import { type SettingFacts, settingsOf } from '../../definition/systems/designs.ts';
+import { type SettingFacts, listSettings } from '../../definition/systems/designs.ts';
 import { presetsOf, systemNamed, whyUnsupported } from '../../definition/systems/look-up.ts';
 import type { System } from '../../definition/systems/system.ts';
 import { durationText } from '../../history/text/plain-text.ts';
@@ -66,7 +66,7 @@ function describeAll(systems: readonly System[], all: readonly System[]): object
   return {
     systems: systems.map((system) => {
       const { name, title, claim, variants } = system;
-      return { name, title, claim, variants, settings: settingsOf(system) };
+      return { name, title, claim, variants, settings: listSettings(system) };
     }),
     presets: allPresets(all).map(({ name, description, kinds }) => ({ name, description, kinds })),
     schedules: SCHEDULE_PARTS.map(({ name, description }) => ({ name, description })),
@@ -152,7 +152,7 @@ function formatSystem(system: System, columns: number): readonly string[] {
     ),
     ...section(
       'Settings (--set): the values that runs usually have, and those that the claim covers',
-      settingsOf(system).map(formatSetting),
+      listSettings(system).map(formatSetting),
     ),
     ...section(
       'Variants (--variant): one injected bug each, and the guarantee it breaks',

@@ -129,7 +129,8 @@ export async function run(input: CommandInput<'seeds'>): Promise<number> {
       refuseFlags(given, shardOfRun ? ['shard'] : ['updateBaseline'], 'requires one atomicity test and one seed');
     const save = isWanted || (flags.bin !== undefined && results.numbers.total === 1);
     // What an experiment breaks does not belong among the failures in the usual overview.
-    const defaultOut = flags.set && join(DEFAULT_DIRECTORY, DESIGNS_FOLDER);
+    const defaultOut =
+      results instanceof ResultsFile ? undefined : flags.set && join(DEFAULT_DIRECTORY, DESIGNS_FOLDER);
     const finished = await performRuns(
       catalog,
       results,

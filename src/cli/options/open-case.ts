@@ -1,5 +1,7 @@
 import { existsSync } from 'node:fs';
 import { systemNamed } from '../../definition/systems/look-up.ts';
+import { isPrice } from '../../report/html/report-view.ts';
+import { exitCodeOf } from '../../report/terminal.ts';
 import { readCaseFile, validateCase } from '../../search/cases/case-file.ts';
 import type { OpenedCase } from '../../search/cases/recorded-case.ts';
 import { fileBeside } from '../../search/cases/saved-run.ts';
@@ -39,6 +41,12 @@ export async function openCase(
   if (recorded.isUnreplayable !== true) return { path, catalog, system, recorded };
   terminal.err(`capcheck: ${fileBeside(path, 'history.jsonl')} is a real history, but cannot be replayed exactly.\n`);
   return { path, catalog, system: { ...system, runner: { ...system.runner, replay: 'repeat' } }, recorded };
+}
+
+/** The exit code of `shrink` or `explain`. Finding a price again is no failure. */
+export async function unlessPrice({ recorded }: OpenedCase, exiting: Promise<number>): Promise<number> {
+  const code = await exiting;
+  return code === exitCodeOf('violated') && isPrice(recorded.plan) ? 0 : code;
 }
 
 /** Stands in for `shrink` and `explain` if the runner has found the causes already. @throws UsageError for their flags */

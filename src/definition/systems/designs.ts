@@ -24,7 +24,7 @@ export class SettingError extends UsageError {}
 const SAMPLED_SEEDS = 100;
 
 /** Lists what a system draws for each run, and those of its mechanisms that are numbers or switches. */
-export function settingsOf(system: System): readonly SettingFacts[] {
+export function listSettings(system: System): readonly SettingFacts[] {
   const { settingRanges = {} } = system;
   const drawn = Array.from({ length: SAMPLED_SEEDS }, (_, seed) => system.drawSettings(new Random(`sample/${seed}`)));
   const samples = [...drawn, settableMechanisms(system)];
@@ -54,7 +54,7 @@ function settableMechanisms(system: System): Settings {
 export function withSettings(system: System, settings: Settings): System {
   if (Object.keys(settings).length === 0) return system;
   const { base, settings: earlier } = parseSystemName(system.name);
-  const known = settingsOf(system);
+  const known = listSettings(system);
   for (const [name, value] of Object.entries(settings)) {
     const facts = known.find((one) => one.name === name);
     const names = known.map((one) => one.name);

@@ -6,7 +6,7 @@ import { checkProperty, PROPERTIES, type Property } from './properties.ts';
 import type { Score } from './scorecard.ts';
 
 /** A system may keep a property for some operations, and give it up for others. */
-export interface Cell {
+export interface CapCell {
   /** Set if the system claims the property. The verdict is undefined if no run checked it. */
   readonly claimed?: { readonly verdict: VerdictKind | undefined; readonly of: string | undefined } | undefined;
   /** Set if its CAP choice gives the property up: the price, and how often the runs paid it. */
@@ -17,7 +17,7 @@ export interface Cell {
 
 export interface CapColumn extends Omit<Property, 'name'> {
   readonly name: Property['name'] | 'choices';
-  cellOf(this: void, claim: HistoryClaim, score: Score): Cell;
+  cellOf(this: void, claim: HistoryClaim, score: Score): CapCell;
 }
 
 export const CAP_COLUMNS: readonly CapColumn[] = [
@@ -45,7 +45,7 @@ export const CAP_COLUMNS: readonly CapColumn[] = [
   })),
 ];
 
-function measurePrice(claim: HistoryClaim, score: Score): NonNullable<Cell['givenUp']> {
+function measurePrice(claim: HistoryClaim, score: Score): NonNullable<CapCell['givenUp']> {
   const price = priceOfChoice(claim);
   return { price, times: price === undefined ? 0 : timesPaid(price, score) };
 }

@@ -17,7 +17,7 @@ import type { HistoryClaim } from './history-claim.ts';
 export const IN_PARTITION = '-in-partition';
 
 /** The price of CP. */
-export const REFUSAL: Guarantee = {
+export const REFUSAL_PRICE: Guarantee = {
   name: 'refusal',
   promise: 'A client that is cut off from the majority is served.',
   evidence: 'black-box',
@@ -89,12 +89,12 @@ function crossesPartition(history: History, { operations }: Sentence): boolean {
 
 /** All prices that a run can show. */
 export function pricesOf({ tradeoffs }: Pick<HistoryClaim, 'tradeoffs'>): readonly Guarantee[] {
-  return [REFUSAL, ...tradeoffs.map(priceOf)];
+  return [REFUSAL_PRICE, ...tradeoffs.map(priceOf)];
 }
 
 /** The name of the price of a claim's CAP choice. Undefined without a choice, or without a trade-off that measures it. */
 export function priceOfChoice({ cap, tradeoffs }: Pick<HistoryClaim, 'cap' | 'tradeoffs'>): string | undefined {
-  if (cap === 'CP') return REFUSAL.name;
+  if (cap === 'CP') return REFUSAL_PRICE.name;
   return cap && tradeoffs.find(({ givesUp }) => givesUp === 'linearizability')?.name;
 }
 
@@ -103,6 +103,6 @@ export function timesPaid(
   price: string,
   { availabilityCost, tradeoffs }: Pick<ClaimResult, 'availabilityCost' | 'tradeoffs'>,
 ): number {
-  if (price === REFUSAL.name) return availabilityCost.minorityOperations - availabilityCost.minorityAnswered;
+  if (price === REFUSAL_PRICE.name) return availabilityCost.minorityOperations - availabilityCost.minorityAnswered;
   return tradeoffs.find(({ name }) => name === price)?.observed ?? 0;
 }

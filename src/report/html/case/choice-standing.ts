@@ -1,5 +1,5 @@
 // An anomaly that follows from a choice is no bug: it is the price of a CAP choice, or of a setting that the user made.
-import { REFUSAL } from '../../../checkers/core/claims/prices.ts';
+import { REFUSAL_PRICE } from '../../../checkers/core/claims/prices.ts';
 import { parseSystemName } from '../../../definition/systems/designs.ts';
 import { listText } from '../../../history/text/plain-text.ts';
 import type { RunResult } from '../../../search/plans/run-result.ts';
@@ -16,7 +16,7 @@ export function standingOfChoice(
 ): { readonly title: string; readonly text: string } | undefined {
   const { base, settings, design, price } = parseSystemName(result.system);
   const title = `Not a bug, but ${priceTitle(system)}`;
-  if (price === REFUSAL.name)
+  if (price === REFUSAL_PRICE.name)
     return { title, text: `${design} stays consistent by not serving a client that cannot reach a quorum.` };
   const tradeoff = system?.claim.tradeoffs.find(({ name }) => name === price);
   if (tradeoff?.givesUp !== undefined)

@@ -1,10 +1,14 @@
 import type { VNode } from 'preact';
-import type { Reading } from '../../compare-designs.ts';
+import type { MeasuredValue } from '../../compare-designs.ts';
 
 interface BarChartProps {
   readonly title: string;
   readonly meaning: string;
-  readonly bars: readonly { readonly label: string; readonly reading: Reading | undefined; readonly class?: string }[];
+  readonly bars: readonly {
+    readonly label: string;
+    readonly reading: MeasuredValue | undefined;
+    readonly class?: string;
+  }[];
 }
 
 /** One labelled bar on each line, all from zero and on one scale. Unlike points, equal values can't hide each other. */

@@ -1,6 +1,6 @@
 import type { VNode } from 'preact';
-import { CAP_COLUMNS, type CapColumn, type Cell } from '../../../checkers/core/claims/cap-table.ts';
-import { REFUSAL } from '../../../checkers/core/claims/prices.ts';
+import { CAP_COLUMNS, type CapColumn, type CapCell } from '../../../checkers/core/claims/cap-table.ts';
+import { REFUSAL_PRICE } from '../../../checkers/core/claims/prices.ts';
 import { propertyOf } from '../../../checkers/core/claims/properties.ts';
 import type { Score } from '../../../checkers/core/claims/scorecard.ts';
 import type { VerdictKind } from '../../../checkers/core/verdict.ts';
@@ -137,7 +137,7 @@ function PropertyCell({ view, name, score, column }: Row & { readonly column: Ca
   );
 }
 
-function GivenUp({ view, name, price, times }: Omit<Row, 'score'> & NonNullable<Cell['givenUp']>): VNode {
+function GivenUp({ view, name, price, times }: Omit<Row, 'score'> & NonNullable<CapCell['givenUp']>): VNode {
   const shown = priceCase(view, name, price);
   if (price === undefined || (times === 0 && shown === undefined))
     return (
@@ -145,7 +145,7 @@ function GivenUp({ view, name, price, times }: Omit<Row, 'score'> & NonNullable<
         <span class="quiet">not seen</span> <small>{price ? 'may be given up' : 'no trade-off measures it'}</small>
       </div>
     );
-  const isRefusal = price === REFUSAL.name;
+  const isRefusal = price === REFUSAL_PRICE.name;
   return (
     <div>
       <a

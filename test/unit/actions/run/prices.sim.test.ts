@@ -53,11 +53,20 @@ test('a price that no run has paid is not seen, and has no page', async () => {
   expect(readdirSync(out).filter((name) => name.startsWith('case'))).toEqual([]);
 });
 
-test('replaying a price exits with 0, and neither that nor `report` makes it a failure', async () => {
+test('replaying or shrinking a price exits with 0, and no command makes it a failure', async () => {
   const out = temporaryFolder();
   await runCliHere('run', 'dynamo', '--faults', 'split-brain', '--seeds', '1..3', '--workers', '1', '--out', out);
   const replayed = await runCliHere('replay', join(out, 'cases/dynamo+stale-reads.json'), '--out', out);
   expect(replayed).toMatchObject({ code: 0, out: expect.stringContaining('This is no failure') });
+  const shrunk = await runCliHere(
+    'shrink',
+    join(out, 'cases/dynamo+stale-reads.json'),
+    '--max-runs',
+    '5',
+    '--workers',
+    '1',
+  );
+  expect(shrunk.code).toBe(0);
   expect((await runCliHere('report', out)).code).toBe(0);
   const index = readFileSync(join(out, 'index.html'), 'utf8');
   expect(index).toContain('No guarantee was violated in 3 runs');

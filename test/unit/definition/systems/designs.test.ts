@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { parseSystemName, settingsOf, withSettings } from '../../../../src/definition/systems/designs.ts';
+import { parseSystemName, listSettings, withSettings } from '../../../../src/definition/systems/designs.ts';
 import { systemNamed, whyUnsupportedCluster } from '../../../../src/definition/systems/look-up.ts';
 import { drawPlan } from '../../../../src/search/plans/draw-plan.ts';
 import { simulate } from '../../../../src/search/plans/run-plan.ts';
@@ -30,9 +30,9 @@ test('any other text is the name of a system', () => {
 });
 
 test('the settings include those that are drawn, and the mechanisms that are numbers or switches', () => {
-  expect(settingsOf(dynamo)).toContainEqual({ name: 'writeQuorum', type: 'number', usual: [2], covered: [2, 9] });
-  expect(settingsOf(kafka)).toContainEqual({ name: 'acksAll', type: 'boolean', usual: [true], covered: undefined });
-  expect(settingsOf(systemNamed(SYSTEMS, 'spanner')).map(({ name }) => name)).not.toContain('leapSecond');
+  expect(listSettings(dynamo)).toContainEqual({ name: 'writeQuorum', type: 'number', usual: [2], covered: [2, 9] });
+  expect(listSettings(kafka)).toContainEqual({ name: 'acksAll', type: 'boolean', usual: [true], covered: undefined });
+  expect(listSettings(systemNamed(SYSTEMS, 'spanner')).map(({ name }) => name)).not.toContain('leapSecond');
 });
 
 test('a mechanism that is set has the same effect as the variant that changes it', () => {
