@@ -37,8 +37,9 @@ export async function keepExample(
 ): Promise<FailureCase | undefined> {
   if (example?.expected === undefined) return undefined;
   const { plan, expected, shrunk } = example;
-  const checked = await runPlan(system, plan, { trace: true });
-  if (findAnomaly(checked.result.claimResult, expected) === undefined) return undefined;
+  // An earlier plan may not suit the current code.
+  const checked = await runPlan(system, plan, { trace: true }).catch(() => undefined);
+  if (checked === undefined || findAnomaly(checked.result.claimResult, expected) === undefined) return undefined;
   const caseFile = join(directory, 'cases', name ?? caseName(plan));
   makeFolderFor(caseFile);
   writeCase(caseFile, { ...caseOf(system, checked), expected, ...(shrunk && { shrunk }) });

@@ -30,6 +30,8 @@ export const CAP_COLUMNS: readonly CapColumn[] = [
       if (claim.cap !== 'AP')
         return claim.cap === 'CP' ? { givenUp: measurePrice(claim, score), whyAbsent } : { whyAbsent };
       const names = claim.guarantees.flatMap(({ name, choice }) => (choice?.cap === 'AP' ? name : []));
+      // Reports before 1.5 stored too little of a claim.
+      if (names.length === 0) return { whyAbsent: 'not recorded' };
       const results = score.guarantees.filter(({ name }) => names.includes(name));
       const verdict = results.length === 0 ? undefined : combinedVerdict(results);
       return { claimed: { verdict, of: claim.capOnlyFor }, whyAbsent };
