@@ -10,7 +10,7 @@ import { type VersionOptions, visibility } from './stale-reads.ts';
 
 const READS: readonly string[] = ['read', 'get'];
 const REGISTER: readonly string[] = [...READS, 'write', 'put'];
-const SET: readonly string[] = [...READS, 'add', 'remove'];
+const SET: readonly string[] = [...READS, 'add', 'broadcast', 'remove'];
 
 /**
  * The trade-off `stale-reads` for the operations of a register or a set; none for others. Names alone don't prove what
@@ -43,16 +43,17 @@ function missedAdditions(history: History): VersionOptions {
   const isOneSet = history.invocations.every(({ invoke }) => invoke['key'] === undefined);
   const seen = new Set(resultsOf(history).flatMap((value) => (Array.isArray(value) ? (value as unknown[]) : [])));
   const adds = history
-    .of('add')
+    .of('add', 'broadcast')
     .filter(({ outcome, invoke }) => isOneSet && outcome === 'ok' && seen.has(invoke.value));
   const removals = Map.groupBy(history.of('remove'), ({ invoke }) => invoke.value);
-  const isDue = (add: Invocation, read: Invocation): boolean =>
-    isAcknowledgedBefore(add, read) && !removals.get(add.invoke.value)?.some((remove) => mayPrecede(remove, read));
+  const isDue = (update: Invocation, later: Invocation): boolean =>
+    isAcknowledgedBefore(update, later) && !removals.get(update.invoke.value)?.some((one) => mayPrecede(one, later));
   const read: EntryAccessor = ({ value }, operation) => {
     if (!Array.isArray(value) || (operation.invoke.value ?? null) !== null) return [];
     const shown = new Set<unknown>(value);
-    return adds.filter((add) => isDue(add, operation)).map((add) => visibility(add, shown.has(add.invoke.value)));
+    return adds.filter((one) => isDue(one, operation)).map((one) => visibility(one, shown.has(one.invoke.value)));
   };
-  const writes = { add: ((_, add) => visibility(add)) satisfies EntryAccessor };
+  const add: EntryAccessor = (_, operation) => visibility(operation);
+  const writes = { add, broadcast: add };
   return { versioned: true, operations: { reads: { read, get: read }, writes, ignore: ['remove'] } };
 }

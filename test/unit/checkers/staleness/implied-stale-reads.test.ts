@@ -23,6 +23,7 @@ test.each<[string, number | undefined, ...Step[]]>([
   ['siblings, which no write has stored as such', 0, ['put', ['x', 1]], ['get', ['x', null], ['x', [1]]]],
   ['a set without an added element', 1, ['add', 1], ['read', null, []], ['read', null, [1]]],
   ['a set without a removed element', 0, ['add', 1], ['read', null, [1]], ['remove', 1], ['read', null, []]],
+  ['a missed broadcast', 1, ['broadcast', 1], ['read', null, []], ['read', null, [1]]],
   ['a counter', 0, ['add', 1], ['read', null, 0]],
   ['a set whose reads show elements in another form', 0, ['add', 1], ['read', null, ['1']]],
   ['other operations', undefined, ['tweet', 1], ['read', null, []]],
