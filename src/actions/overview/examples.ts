@@ -1,7 +1,7 @@
 // Cases that are meant to show an anomaly: those of the tour's bugs, and those of the prices of CAP choices.
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { priceOfChoice } from '../../checkers/core/claims/prices.ts';
+import { priceOfChoice, timesPaid } from '../../checkers/core/claims/prices.ts';
 import { withPrice } from '../../definition/systems/designs.ts';
 import { canRerun, costOf } from '../../definition/systems/look-up.ts';
 import type { System } from '../../definition/systems/system.ts';
@@ -47,7 +47,7 @@ export async function keepExample(
 }
 
 /**
- * Saves a run that shows the price of a system's CAP choice. Replaying an earlier case is much cheaper than shrinking a
+ * Saves a run that shows the price of a system's CAP choice, if its runs have paid it. Replaying an earlier case is much cheaper than shrinking a
  * new one, so that comes first.
  */
 export async function keepPrice(
@@ -57,8 +57,9 @@ export async function keepPrice(
   { shrink, signal }: { readonly shrink: boolean; readonly signal: AbortSignal },
 ): Promise<FailureCase | undefined> {
   const price = priceOfChoice(system.claim);
+  if (price === undefined || !canRerun(system) || costOf(system) === 'slow') return undefined;
   const own = results.filter((result) => result.system === system.name && isBug(result));
-  if (price === undefined || own.length === 0 || !canRerun(system) || costOf(system) === 'slow') return undefined;
+  if (own.every(({ claimResult }) => timesPaid(price, claimResult) === 0)) return undefined;
   const priced = withPrice(system, price);
   const name = `${fileNameOf(priced.name)}.json`;
   const earlier = attempt(() => readCase([priced], join(directory, 'cases', name)));

@@ -1,5 +1,6 @@
 import { checkChoice } from '../../checkers/core/claims/choice.ts';
 import { judgeScore } from '../../checkers/core/claims/judge.ts';
+import { priceOfChoice, timesPaid } from '../../checkers/core/claims/prices.ts';
 import { scoreRuns } from '../../checkers/core/claims/scorecard.ts';
 import type { Catalog } from '../../definition/catalog.ts';
 import { systemNamed } from '../../definition/systems/look-up.ts';
@@ -35,7 +36,9 @@ export async function runUntilTested(
     const score = judgeScore(claim, scoreRuns(own), { isNarrowed: true });
     const { measures, verdict } = checkChoice(claim, score);
     // A scripted partition adds requests on a minority side. Random faults add the situations that are missing.
-    if (scenario !== undefined) return (measures[0]?.requests ?? MIN_SAMPLE) < MIN_SAMPLE;
+    const price = priceOfChoice(claim);
+    const isUnpaid = price !== undefined && timesPaid(price, score) === 0;
+    if (scenario !== undefined) return isUnpaid || (measures[0]?.requests ?? MIN_SAMPLE) < MIN_SAMPLE;
     return verdict === 'vacuous' || score.notTested !== undefined;
   };
   for (let round = 0; round < SHARED_SEEDS && !signal.aborted; round++) {

@@ -8,15 +8,18 @@ import { composeHead } from '../../../../src/search/campaign/compose-head.ts';
 import { underLongPartition } from '../../../../src/search/campaign/long-partition.ts';
 import { MemoryResults } from '../../../../src/search/campaign/memory-results.ts';
 import { readCaseFile } from '../../../../src/search/cases/case-file.ts';
+import { systemNamed } from '../../../helpers/bundled.ts';
 import { gossipStore, quorumStore } from '../../../helpers/cap-designs.ts';
 import { between, rowsOf } from '../../../helpers/report/html.ts';
 import { runCliHere } from '../../../helpers/run-cli-here.ts';
 import { temporaryFolder } from '../../../helpers/temporary-folder.ts';
 
+const CALM = { system: 'dynamo', variant: null, preset: 'none', outsideFaultModel: null, operations: 200 };
+
 /** Runs a system that is not bundled, with a report. Returns the exit code and the cells of its row. */
 async function report(system: System, out: string, isPartitioned: boolean) {
   const catalog = { systems: [system], defaults: [system], variants: new Map(), modules: [] };
-  const calm = { system: system.name, variant: null, preset: 'none', outsideFaultModel: null, operations: 200 };
+  const calm = { ...CALM, system: system.name };
   const settings = isPartitioned ? underLongPartition(system, calm) : [calm];
   const results = new MemoryResults(composeHead(catalog, settings, { first: 1, last: 5 }));
   const ignore = () => undefined;
@@ -55,7 +58,19 @@ test('a price that no run has paid is not seen, and has no page', async () => {
 
 test('replaying or shrinking a price exits with 0, and no command makes it a failure', async () => {
   const out = temporaryFolder();
-  await runCliHere('run', 'dynamo', '--faults', 'split-brain', '--seeds', '1..3', '--workers', '1', '--out', out);
+  const [{ scenario } = {}] = underLongPartition(systemNamed('dynamo'), CALM);
+  await runCliHere(
+    'run',
+    'dynamo',
+    '--scenario',
+    JSON.stringify(scenario),
+    '--seeds',
+    '1..3',
+    '--workers',
+    '1',
+    '--out',
+    out,
+  );
   const replayed = await runCliHere('replay', join(out, 'cases/dynamo+stale-reads.json'), '--out', out);
   expect(replayed).toMatchObject({ code: 0, out: expect.stringContaining('This is no failure') });
   const shrunk = await runCliHere(
