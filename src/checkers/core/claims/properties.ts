@@ -50,10 +50,7 @@ export interface PropertyResult {
 }
 
 /** The guarantees of a claim that are instances of a property. */
-export function instancesOf(
-  { name }: Property,
-  claim: Pick<HistoryClaim, 'guarantees'> | undefined,
-): readonly Guarantee[] {
+function instancesOf({ name }: Property, claim: Pick<HistoryClaim, 'guarantees'> | undefined): readonly Guarantee[] {
   return claim?.guarantees.filter((guarantee) => propertyOf(guarantee)?.name === name) ?? [];
 }
 
