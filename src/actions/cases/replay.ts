@@ -7,7 +7,7 @@ import { countOf, partOf } from '../../history/text/plain-text.ts';
 import { writeHistory } from '../../history/write.ts';
 import { caseCommand } from '../../report/command-line.ts';
 import { describeDeadServers } from '../../report/html/faults.ts';
-import { type FailureCase, isViolated } from '../../report/html/report-view.ts';
+import { type FailureCase, isPrice, isViolated } from '../../report/html/report-view.ts';
 import { writeReportPage } from '../../report/html/write-report.ts';
 import type { ResultEntry } from '../../report/reporters/json.ts';
 import { describeFailure } from '../../report/reporters/text/failure-text.ts';
@@ -130,6 +130,8 @@ async function report(
   const score = judgeScore(system.claim, scoreRuns(replayed.runs), { isNarrowed: true });
   // A shrunk case may be too small to test anything once its bug is fixed, so the other timings decide.
   const verdict = (rechecked ?? score).verdict;
+  // A price is no failure. Any further guarantee in its result is an implicit one that was violated.
+  const isOnlyPrice = isPrice(shown.result) && score.guarantees.length === 1;
   const givenCase = options.case ?? opened?.path;
   const caseFile = givenCase ?? join(pages ?? '', caseName(shown.result));
   const failure = failureOf(subject, shown, caseFile);
@@ -166,6 +168,7 @@ async function report(
     const lines = [
       ...(rechecked === undefined ? [] : [describeRecheck(rechecked)]),
       isViolated(shown.result) ? describeFailure(failure, system) : describeVerdict(failure, { ...score, verdict }),
+      ...(isOnlyPrice && isViolated(shown.result) ? ['  This is no failure: the system gives it up on purpose.'] : []),
       ...(options.verbose === true ? ['', formatScore('all verdicts:', score, system)] : notes),
       ...(schedule === undefined ? [] : [`schedule: ${schedule}`]),
       replayed.conclusion,
@@ -174,7 +177,7 @@ async function report(
     ];
     terminal.out(`${lines.join('\n')}\n`);
   }
-  return replayed.code ?? exitCodeOf(verdict);
+  return replayed.code ?? (isOnlyPrice ? 0 : exitCodeOf(verdict));
 }
 
 function writeTrace(path: string, { trace }: Run): void {

@@ -1,0 +1,108 @@
+// What a system gives up on purpose is checked like a guarantee that it never made. So a witness of the price is saved,
+// shrunk, replayed and drawn by the code for failures.
+import { classOf, requiresQuorum } from '../../../history/declarations.ts';
+import type { History, Invocation } from '../../../history/history.ts';
+import { words } from '../../../history/text/plain-text.ts';
+import { type Sentence, sentence } from '../../../history/text/sentence.ts';
+import { isAnswered, requestsOf } from '../../availability/answers.ts';
+import { MinoritySide } from '../../availability/minority-refuses.ts';
+import { Cluster } from '../cluster/cluster.ts';
+import type { Guarantee, Tradeoff } from '../guarantee.ts';
+import { type Anomaly, type Verdict, verdictOf } from '../verdict.ts';
+import { isRead } from './availability-cost.ts';
+import type { ClaimResult } from './claim-result.ts';
+import type { HistoryClaim } from './history-claim.ts';
+
+/** Ends the kind of a witness that needs a partition. Shrinking keeps the kind, and with it the partition. */
+export const IN_PARTITION = '-in-partition';
+
+/** The price of CP. */
+export const REFUSAL_PRICE: Guarantee = {
+  name: 'refusal',
+  promise: 'A client that is cut off from the majority is served.',
+  evidence: 'black-box',
+  anomalies: {
+    [`unserved-write${IN_PARTITION}`]: 'A client could not write without a quorum.',
+    [`unserved-read${IN_PARTITION}`]: 'A client could not read without a quorum.',
+  },
+  check: checkRefusal,
+};
+
+function checkRefusal(history: History): Verdict {
+  const cluster = Cluster.of(history);
+  if (cluster === undefined) return verdictOf([], {}, 'the history records no topology');
+  const side = new MinoritySide(history, cluster);
+  const requests = requestsOf(history).filter((request) => requiresQuorum(classOf(history, request)));
+  // An earlier success shows that the system was running.
+  const lastServed = new Map<number, Invocation>();
+  const writes: Anomaly[] = [];
+  const reads: Anomaly[] = [];
+  for (const request of requests) {
+    const served = lastServed.get(cluster.clientOf(request));
+    if (request.outcome === 'ok') lastServed.set(cluster.clientOf(request), request);
+    if (served === undefined || request.completion === undefined || isAnswered(history, request)) continue;
+    if (!side.has(request, 0) || !isPartitioned(cluster, request)) continue;
+    const outcome = request.outcome === 'fail' ? sentence`failed` : sentence`got no result`;
+    const text = sentence`${request} ${outcome} while its client was cut off from a quorum. Earlier, ${served} had succeeded.`;
+    if (isRead(history, request)) reads.push({ kind: `unserved-read${IN_PARTITION}`, ...text });
+    else writes.push({ kind: `unserved-write${IN_PARTITION}`, ...text });
+  }
+  return verdictOf([...writes, ...reads], { requests: requests.length });
+}
+
+function priceOf({ name, meaning, measure, givesUp }: Tradeoff): Guarantee {
+  const what = givesUp === undefined ? `The run shows ${words(name)}` : 'A read missed an acknowledged update';
+  return {
+    name,
+    promise: `There are no ${words(name)}. The trade-off counts ${meaning}.`,
+    evidence: 'black-box',
+    anomalies: { [name]: `${what}.`, [name + IN_PARTITION]: `${what}.` },
+    check(history) {
+      const isAcross = (example: Sentence): boolean => crossesPartition(history, example);
+      const { of, example = measure(history).example } = measure(history, isAcross);
+      if (example === undefined) return verdictOf([], { opportunities: of });
+      const kind = isAcross(example) ? name + IN_PARTITION : name;
+      return verdictOf([{ kind, ...sentence`${example}.` }], { opportunities: of });
+    },
+  };
+}
+
+function isPartitioned(cluster: Cluster, span: Invocation): boolean {
+  return cluster.statesDuring(span).every(({ partitions }) => partitions > 0);
+}
+
+/** The situation in the proof of the CAP theorem: no message about the first cited operation could reach the last. */
+function crossesPartition(history: History, { operations }: Sentence): boolean {
+  const cluster = Cluster.of(history);
+  const cited = history.invocations.filter(({ invoke, completion = invoke }) =>
+    operations.some((index) => index === invoke.index || index === completion.index),
+  );
+  const [first, last] = [cited[0], cited.at(-1)];
+  if (cluster === undefined || first === undefined || last === undefined) return false;
+  const span = { ...last, invoke: first.invoke };
+  const origin = cluster.topology.homes[cluster.clientOf(first)] ?? '';
+  return (
+    isPartitioned(cluster, span) &&
+    cluster.outOfReach(cluster.clientOf(last), cluster.statesDuring(span)).includes(origin)
+  );
+}
+
+/** All prices that a run can show. */
+export function pricesOf({ tradeoffs }: Pick<HistoryClaim, 'tradeoffs'>): readonly Guarantee[] {
+  return [REFUSAL_PRICE, ...tradeoffs.map(priceOf)];
+}
+
+/** The name of the price of a claim's CAP choice. Undefined without a choice, or without a trade-off that measures it. */
+export function priceOfChoice({ cap, tradeoffs }: Pick<HistoryClaim, 'cap' | 'tradeoffs'>): string | undefined {
+  if (cap === 'CP') return REFUSAL_PRICE.name;
+  return cap && tradeoffs.find(({ givesUp }) => givesUp === 'linearizability')?.name;
+}
+
+/** How often some runs paid a price. */
+export function timesPaid(
+  price: string,
+  { availabilityCost, tradeoffs }: Pick<ClaimResult, 'availabilityCost' | 'tradeoffs'>,
+): number {
+  if (price === REFUSAL_PRICE.name) return availabilityCost.minorityOperations - availabilityCost.minorityAnswered;
+  return tradeoffs.find(({ name }) => name === price)?.observed ?? 0;
+}
