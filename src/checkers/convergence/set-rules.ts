@@ -134,6 +134,10 @@ function replay(steps: readonly (Update | View)[], updates: readonly Update[], {
     const hasSeenRivals = isUpdate || (cause.isDue && winner === (isRemoval(cause) ? 'add' : 'remove'));
     for (const [update, since] of hasSeenRivals ? known : []) {
       if (since > start || isRemoval(update) === isRemoval(cause)) continue;
+      // A replica that has merely lost an update for a while has seen nothing that overrules it.
+      const mayHaveSeen = (one: Update): boolean =>
+        isRemoval(one) === isRemoval(cause) && startOf(one) < end && acknowledgedAt(one.operation) > startOf(update);
+      if (!isUpdate && !updates.some(mayHaveSeen)) continue;
       known.delete(update);
       if (!overruled.has(update)) overruled.set(update, end);
     }
