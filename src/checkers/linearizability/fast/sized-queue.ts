@@ -3,7 +3,7 @@ import { type CallTable, NEVER, PointOrder, type ValueNumbers } from '../call-ta
 import { rowsWhere } from '../sorted-rows.ts';
 import { type FastOutcome, inapplicable, violation } from './fast-checker.ts';
 import { checkFifoQueue } from './fifo-queue.ts';
-import { type Interval, type Item, type QueueCall, QueueSearch } from './unordered-items.ts';
+import { type CallTimes, type DequeuedItem, type QueueStep, QueueSearch } from './unordered-items.ts';
 
 /** The `operations` of the spec. */
 const OPERATIONS = ['enqueue', 'dequeue', 'size'] as const;
@@ -33,13 +33,13 @@ export function checkSizedQueue(calls: CallTable, values: ValueNumbers): FastOut
   return { kind: 'linearizable', order: inFifoOrder(calls, found) };
 }
 
-function prepareSearch(calls: CallTable, values: ValueNumbers): { search: QueueSearch; sizes: readonly QueueCall[] } {
-  const all = Array.from(calls.f, (f, row): QueueCall => {
+function prepareSearch(calls: CallTable, values: ValueNumbers): { search: QueueSearch; sizes: readonly QueueStep[] } {
+  const all = Array.from(calls.f, (f, row): QueueStep => {
     return { f: OPERATIONS[f]!, row, value: undefined, start: calls.startOf(row), end: calls.endOf(row) };
   });
   const enqueues = new Map(all.flatMap((call) => (call.f === 'enqueue' ? [[calls.argumentOf(call.row!), call]] : [])));
-  const reported: Item[] = [];
-  const sizes: QueueCall[] = [];
+  const reported: DequeuedItem[] = [];
+  const sizes: QueueStep[] = [];
   for (const call of all.filter(({ f, end }) => f !== 'enqueue' && end !== NEVER)) {
     const result = calls.resultOf(call.row!);
     const enqueue = call.f === 'dequeue' ? enqueues.get(result) : undefined;
@@ -51,7 +51,7 @@ function prepareSearch(calls: CallTable, values: ValueNumbers): { search: QueueS
   }
   const ended = withEnqueuesEnded(reported);
   const dequeueOf = unreportedDequeues(ended);
-  const others = [...enqueues.values()].map((enqueue): Item => ({ enqueue, dequeue: dequeueOf(enqueue) }));
+  const others = [...enqueues.values()].map((enqueue): DequeuedItem => ({ enqueue, dequeue: dequeueOf(enqueue) }));
   const items = [...ended, ...others.filter(({ dequeue }) => dequeue.end !== NEVER)].map(
     ({ enqueue, dequeue }, value) => ({ enqueue: { ...enqueue, value }, dequeue: { ...dequeue, value } }),
   );
@@ -71,7 +71,7 @@ function prepareSearch(calls: CallTable, values: ValueNumbers): { search: QueueS
  *
  * @param items in the order in which their dequeues began
  */
-function withEnqueuesEnded(items: readonly Item[]): readonly Item[] {
+function withEnqueuesEnded(items: readonly DequeuedItem[]): readonly DequeuedItem[] {
   const earliestEnds = minimaFrom(items.map(({ enqueue }) => enqueue.end));
   return items.map((item) => {
     const { enqueue, dequeue } = item;
@@ -85,7 +85,7 @@ function withEnqueuesEnded(items: readonly Item[]): readonly Item[] {
  * Returns a function that says when an item has left the queue although no call returned it: after the items that were
  * certainly enqueued before it, and before those after it. The interval has no end if there are no later items.
  */
-function unreportedDequeues(items: readonly Item[]): (enqueue: Interval) => QueueCall {
+function unreportedDequeues(items: readonly DequeuedItem[]): (enqueue: CallTimes) => QueueStep {
   const byEnd = items.toSorted((a, b) => a.enqueue.end - b.enqueue.end);
   const latestStarts = [0];
   for (const { dequeue } of byEnd) latestStarts.push(Math.max(latestStarts.at(-1)!, dequeue.start));
@@ -107,16 +107,16 @@ function minimaFrom(times: readonly number[]): readonly number[] {
 }
 
 /** Turns an order of the search into a linearization: between two cuts, items are enqueued in the order of their dequeues. */
-function inFifoOrder(calls: CallTable, found: readonly QueueCall[]): Int32Array {
+function inFifoOrder(calls: CallTable, found: readonly QueueStep[]): Int32Array {
   const dequeuedAt = new Map(found.flatMap(({ f, value }, at) => (f === 'dequeue' ? [[value, at]] : [])));
   const enqueuedAt = new Map<number | undefined, number>();
   const order = new PointOrder(found.length);
-  const place = ({ row }: QueueCall, earliest: number): number => {
+  const place = ({ row }: QueueStep, earliest: number): number => {
     const point = Math.max(earliest, calls.startOf(row!));
     order.place(row!, point);
     return point;
   };
-  let between: QueueCall[] = [];
+  let between: QueueStep[] = [];
   let cutAt = 0;
   const placeBetween = (): void => {
     const { enqueue = [], dequeue = [] } = Object.groupBy(between, ({ f }) => f);

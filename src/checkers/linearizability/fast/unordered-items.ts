@@ -13,18 +13,18 @@
 // which of the pairs its failures depend on, and ignores the others when it compares states. The method is our own.
 import { partitionPoint } from '../../../support/binary-search.ts';
 
-export interface Interval {
+export interface CallTimes {
   readonly start: number;
   readonly end: number;
 }
 
 /** An item that has certainly left the queue. If no call returned it, a dequeue of unknown outcome must have taken it. */
-export interface Item {
-  readonly enqueue: QueueCall;
-  readonly dequeue: QueueCall;
+export interface DequeuedItem {
+  readonly enqueue: QueueStep;
+  readonly dequeue: QueueStep;
 }
 
-export interface QueueCall extends Interval {
+export interface QueueStep extends CallTimes {
   readonly f: 'enqueue' | 'dequeue' | 'size';
   /** In the table of calls. Undefined for a dequeue that no call has reported. */
   readonly row: number | undefined;
@@ -33,13 +33,13 @@ export interface QueueCall extends Interval {
 }
 
 /** The calls of unknown outcome that the search may use, in the order of their starts. */
-export type Spares = Readonly<Record<'enqueue' | 'dequeue', readonly QueueCall[]>>;
+export type Spares = Readonly<Record<'enqueue' | 'dequeue', readonly QueueStep[]>>;
 
 interface Configuration {
   /** The number of calls that have returned. */
   readonly rank: number;
   /** The pending calls that have taken effect. */
-  readonly done: readonly QueueCall[];
+  readonly done: readonly QueueStep[];
   /** From the head on, the lengths of runs of items: negative for items without identity. */
   readonly runs: readonly number[];
   /** The pairs that cuts have ordered, until the first is dequeued. */
@@ -47,7 +47,7 @@ interface Configuration {
   /** The positions of the first spares that are left. */
   readonly used: Readonly<Record<keyof Spares, number>>;
   /** The call that led here. */
-  readonly call: QueueCall | undefined;
+  readonly call: QueueStep | undefined;
 }
 
 /** A spare enqueue is tried for only this many returns after it began, since each of its positions is another state. */
@@ -56,21 +56,21 @@ const SPARE_RETURNS = 32;
 export class QueueSearch {
   /** Whether a failure of the search proves that there is no order. */
   isComplete = true;
-  readonly #items: readonly Item[];
+  readonly #items: readonly DequeuedItem[];
   readonly #spares: Spares;
-  readonly #returns: readonly QueueCall[];
+  readonly #returns: readonly QueueStep[];
   /** For each rank, the calls that have begun by the next return, the earliest return first. */
-  readonly #pending: QueueCall[][] = [];
+  readonly #pending: QueueStep[][] = [];
   /** The pairs that have ever kept an item from being dequeued. No failure has depended on any other. */
   readonly #obstacles = new Set<number>();
   readonly #visited = new Map<string, Configuration[]>();
 
   /** @param calls those that must take effect, in the order of their starts. Without the sizes they are linearizable. */
-  constructor(items: readonly Item[], calls: readonly QueueCall[], spares: Spares) {
+  constructor(items: readonly DequeuedItem[], calls: readonly QueueStep[], spares: Spares) {
     this.#items = items;
     this.#spares = spares;
     this.#returns = calls.toSorted((a, b) => a.end - b.end);
-    let open: QueueCall[] = [];
+    let open: QueueStep[] = [];
     let next = 0;
     for (const returning of this.#returns) {
       while (next < calls.length && calls[next]!.start < returning.end) open.push(calls[next++]!);
@@ -80,7 +80,7 @@ export class QueueSearch {
   }
 
   /** The calls in an order in which the sizes are right, or false if none was found. Undefined after `limit` states. */
-  find(limit: number): readonly QueueCall[] | false | undefined {
+  find(limit: number): readonly QueueStep[] | false | undefined {
     const used = { enqueue: 0, dequeue: 0 };
     const initial = { rank: 0, done: [], runs: [], pairs: [], used, call: undefined };
     const path = [{ at: initial as Configuration, tried: 0 }];
@@ -103,12 +103,12 @@ export class QueueSearch {
     return undefined;
   }
 
-  #spare({ rank, used }: Configuration, f: keyof Spares): QueueCall | undefined {
+  #spare({ rank, used }: Configuration, f: keyof Spares): QueueStep | undefined {
     const spare = this.#spares[f][used[f]];
     return spare !== undefined && spare.start < this.#returns[rank]!.end ? spare : undefined;
   }
 
-  #after(before: Configuration, given: QueueCall): Configuration | undefined {
+  #after(before: Configuration, given: QueueStep): Configuration | undefined {
     const { f, value } = given;
     const isSpare = given.end > this.#returns.at(-1)!.end;
     const spare = isSpare ? given : given.row === undefined ? this.#spare(before, 'dequeue') : null;
@@ -144,7 +144,7 @@ export class QueueSearch {
   }
 
   /** The items that are enqueued, and whose enqueue overlaps a pending call. */
-  #enqueuedDuring({ rank, done }: Configuration, { start }: Interval): readonly number[] {
+  #enqueuedDuring({ rank, done }: Configuration, { start }: CallTimes): readonly number[] {
     const since = partitionPoint(0, rank, (i) => this.#returns[i]!.end < start);
     return [...this.#returns.slice(since, rank), ...done].flatMap(({ f, value }) =>
       f === 'enqueue' ? (value ?? []) : [],
@@ -162,7 +162,7 @@ export class QueueSearch {
   }
 
   /** The items whose call has not taken effect, and begins by the next return or before `until`. */
-  #upcoming(at: Configuration, f: QueueCall['f'], until: number): ReadonlySet<number> {
+  #upcoming(at: Configuration, f: QueueStep['f'], until: number): ReadonlySet<number> {
     const items = new Set<number>();
     for (let rank = at.rank; rank === at.rank || (this.#returns[rank]?.end ?? Infinity) <= until; rank++)
       for (const call of this.#pending[rank]!)
@@ -174,7 +174,7 @@ export class QueueSearch {
     return first * this.#items.length + second;
   }
 
-  #hasHappened({ rank, done }: Configuration, call: QueueCall): boolean {
+  #hasHappened({ rank, done }: Configuration, call: QueueStep): boolean {
     return done.includes(call) || (call.end <= this.#returns[rank]!.end && !this.#pending[rank]!.includes(call));
   }
 
@@ -193,7 +193,7 @@ export class QueueSearch {
 }
 
 /** Undefined if the runs don't allow the call. */
-function runsAfter(runs: readonly number[], { f, value }: QueueCall): readonly number[] | undefined {
+function runsAfter(runs: readonly number[], { f, value }: QueueStep): readonly number[] | undefined {
   if (f === 'size') return runs.reduce((size, run) => size + Math.abs(run), 0) === value ? runs : undefined;
   const sign = value === undefined ? -1 : 1;
   if (f === 'enqueue') {
