@@ -12,7 +12,7 @@ test.for([
   ['copies of a command with a store', false, { n: command(['n'], { count: 3 }), db: redis() }],
   ['a cluster that names its leader', false, { n: command(['n'], { count: 3, leader: () => 'n1' }) }],
 ] as const)('%s get the deep search: %s', ([, isDeep, nodes]) => {
-  const defined = defineTest({ nodes, workload: workloads.uniqueIds(), client: () => ({}) } as never);
+  const defined = defineTest({ nodes, workload: workloads.uniqueIds(), client: () => ({}) });
   const origin = { file: 'test.ts', exportName: 'default', overrides: {} };
   expect(hasDeepSearch(completeTest(contentOf(defined), origin))).toBe(isDeep);
 });
