@@ -1,6 +1,7 @@
 // The messages between the page and its worker. All are plain data.
 import type { VerdictKind } from '../src/checkers/core/verdict.ts';
 import type { CheckOptions } from '../src/cli/check/check-options.ts';
+import type { SettingFacts } from '../src/definition/systems/designs.ts';
 import type { Variant } from '../src/definition/systems/system.ts';
 import type { RunRequest } from './link.ts';
 
@@ -55,6 +56,7 @@ export interface SystemChoice {
   readonly cap: string | undefined;
   readonly statement: string;
   readonly variants: readonly Pick<Variant, 'name' | 'bug' | 'preset'>[];
+  readonly settings: readonly SettingFacts[];
   readonly presets: readonly Described[];
   readonly incidents: readonly Described[];
   readonly outsideFaultModel: readonly Described[];

@@ -1,8 +1,10 @@
 import type { VNode } from 'preact';
 import { useRef } from 'preact/hooks';
+import { parseSystemName } from '../../src/definition/systems/designs.ts';
 import { faultsVariantOf, formatLink, isEdited, MAX_OPERATIONS, type RunRequest } from '../link.ts';
 import type { SystemChoice } from '../messages.ts';
 import { namesOf, NumberField, numberIn, OptionGroup, Select } from './fields.tsx';
+import { SettingFields } from './settings.tsx';
 
 interface Props {
   readonly systems: readonly SystemChoice[];
@@ -16,7 +18,8 @@ const UNEDITED = { removed: [], added: [] };
 
 /** Selects the run. Each change starts it. */
 export function RunForm({ systems, request, onChange, onSearch }: Props): VNode {
-  const system = systems.find(({ name }) => name === request.system);
+  const { base } = parseSystemName(request.system);
+  const system = systems.find(({ name }) => name === base);
   const { variants = [], presets = [], incidents = [], outsideFaultModel = [] } = system ?? {};
   const faults =
     request.outsideFaultModel === null
@@ -67,7 +70,7 @@ export function RunForm({ systems, request, onChange, onSearch }: Props): VNode 
         else onSearch({ ...request, seed: request.seed + 1, ...typed(), ...UNEDITED });
       }}
     >
-      <Select label="System" value={request.system} help={system && sentence(system.title)} onChange={selectSystem}>
+      <Select label="System" value={base} help={system && sentence(system.title)} onChange={selectSystem}>
         {systems.map(({ name, cap }) => (
           <option key={name} value={name}>
             {cap === undefined ? name : `${name} (${cap})`}
@@ -97,6 +100,11 @@ export function RunForm({ systems, request, onChange, onSearch }: Props): VNode 
         <OptionGroup label="Incidents" kind="preset" names={namesOf(incidents)} />
         <OptionGroup label="Outside the fault model" kind="past" names={namesOf(outsideFaultModel)} />
       </Select>
+      <SettingFields
+        known={system?.settings ?? []}
+        design={request.system}
+        onChange={(design) => change({ system: design, ...UNEDITED })}
+      />
       {/* Each new run resets the fields, so that they never show numbers that it has not used. */}
       <div class="row" key={formatLink({ request })}>
         <NumberField label="Seed" name="seed" initial={request.seed} min={0} max={1e15} />

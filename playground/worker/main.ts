@@ -4,6 +4,7 @@ import { isolationLevels } from '../../src/checkers/isolation/level.ts';
 import { specNames } from '../../src/checkers/linearizability/specs/catalog.ts';
 import { EXTERNAL_CONSISTENCY } from '../../src/checkers/timestamps/external-consistency.ts';
 import { DEFAULT_OPERATIONS } from '../../src/definition/plan.ts';
+import { listSettings } from '../../src/definition/systems/designs.ts';
 import { supportedPresets, systemNamed } from '../../src/definition/systems/look-up.ts';
 import type { System } from '../../src/definition/systems/system.ts';
 import type { Described, Job, JobProgress, Outcome, SystemChoice, WorkerMessage } from '../messages.ts';
@@ -39,6 +40,7 @@ function choiceOf(system: System): SystemChoice {
     cap: claim.cap,
     statement: claim.statement,
     variants: variants.map(({ name, bug, preset = 'everything' }) => ({ name, bug, preset })),
+    settings: listSettings(system),
     presets: supportedPresets(system).map(described),
     incidents: incidents.map(described),
     outsideFaultModel: claim.outsideFaultModel.map(described),

@@ -168,6 +168,15 @@ describe.skipIf(!HAS_CHROMIUM)(`the playground without the site (skipped where t
     expect([cleared.faults, cleared.priorities]).toEqual([[], undefined]);
   });
 
+  test('a setting goes into the run and its link', async () => {
+    await open('#system=dynamo&faults=none&seed=1&ops=10');
+    await page.getByText('Settings', { exact: true }).click();
+    await page.getByLabel('writeQuorum').fill('1');
+    await page.keyboard.press('Tab');
+    await expect.poll(() => fields()['system']).toBe('dynamo@writeQuorum=1');
+    expect(await page.getByLabel('System', { exact: true }).inputValue()).toBe('dynamo');
+  });
+
   test('a variant keeps the incident', async () => {
     await open('#system=kafka&faults=split-brain-2013&ops=10');
     await page.getByLabel('Variant').selectOption('acks-one');
