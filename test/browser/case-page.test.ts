@@ -142,7 +142,10 @@ describe.skipIf(!HAS_CHROMIUM)(`samples in a browser (skipped where there is no 
     const page = await visit(CART, { isFolded: true });
     const [rows, details] = [page.locator('.sequence .row'), page.locator('#step-details')];
     const isSelected = () => rows.evaluateAll((all) => all.map((row) => row.classList.contains('selected')));
-    await rows.locator('.label', { hasText: /^store / }).first().click();
+    await rows
+      .locator('.label', { hasText: /^store / })
+      .first()
+      .click();
     expect(await details.innerText()).toMatch(
       /n\d → n\d sent at [\d,.]+ ms, received at [\d,.]+ ms \S+coordinator\.ts:\d+\s+store \{/,
     );

@@ -115,7 +115,7 @@ const PROMISES: Record<Exclude<PresetName, 'startup'>, (plan: Plan, system: Syst
 test.each(PRESETS)('$name: $description', ({ name: preset, kinds, isOpen }) => {
   const struck: string[] = [];
   const drawn = SYSTEMS.flatMap((system) =>
-    (isOpen ? Array.from({ length: 60 }, (_, i) => i + 1) : SEEDS).flatMap((seed) => {
+    (isOpen ? Array.from({ length: 150 }, (_, i) => i + 1) : SEEDS).flatMap((seed) => {
       const plan = drawPlan(system, { seed, preset, operations: 0 });
       expect(PROMISES[preset as keyof typeof PROMISES](plan, system), `${system.name}, seed ${seed}`).toBe(true);
       struck.push(...Object.keys(plan.ambush?.targets ?? {}));
