@@ -75,7 +75,7 @@ describe('capcheck run', () => {
 
   test('the fastest run of a kind of failure is kept, the others have a line that reproduces them', async () => {
     const cwd = temporaryFolder();
-    const { out } = await runCliIn(cwd, ['run', ...FAILING, '--no-shrink', '--json']);
+    const { out } = await runCliIn(cwd, ['run', ...FAILING, '--faults', 'none', '--no-shrink', '--json']);
     const { results, failures } = JSON.parse(out) as RunDocument;
     const [group, ...others] = failures;
     expect(others.map(({ guarantee }) => guarantee)).toEqual(['invariants']);
@@ -87,7 +87,7 @@ describe('capcheck run', () => {
     );
     const other = results[0]?.failures.find(({ caseFile }) => caseFile === null);
     expect(other?.reproduce).toBe(
-      `npx capcheck replay dynamo --seed ${other?.seed} --variant equal-clocks-concurrent --faults everything --ops 60`,
+      `npx capcheck replay dynamo --seed ${other?.seed} --variant equal-clocks-concurrent --faults none --ops 60`,
     );
   });
 
