@@ -13,7 +13,7 @@ const dynamo = systemNamed(bundled, 'dynamo');
 const { proxy, revoke } = Proxy.revocable({}, {});
 revoke();
 export const systems = [
-  { ...dynamo, name: 'broken', build: (simulation, plan) => dynamo.build(simulation, { ...plan, settings: proxy }) },
+  { ...dynamo, name: 'broken', build: (simulation, plan) => dynamo.build(simulation, { ...plan, settings: Object.create(proxy) }) },
 ];
 `;
 
