@@ -34,13 +34,16 @@ async function simulatedOutput(path: string, TMPDIR = '/tmp'): Promise<string> {
   return `${output['a']!.join('\n')}\n`;
 }
 
-test.for(['arguments', 'timers', 'locks', 'processes'])('%s, in a host and in a Maelstrom node', async (name) => {
-  const path = compile('cc', `compared/${name}.c`);
-  const expected = await nativeOutput(path);
-  expect((await simulatedOutput(path)).replace(/^capcheck: .*\n/gm, '')).toBe(expected);
-  const node = new SteppedProcess(openSupervisorEngine({ path, args: [] }));
-  expect(node.run(({ elapsedMicros }) => elapsedMicros > 10e6).stdout).toBe(expected);
-});
+test.for(['arguments', 'timers', 'locks', 'processes', 'execs'])(
+  '%s, in a host and in a Maelstrom node',
+  async (name) => {
+    const path = compile('cc', `compared/${name}.c`);
+    const expected = await nativeOutput(path);
+    expect((await simulatedOutput(path)).replace(/^capcheck: .*\n/gm, '')).toBe(expected);
+    const node = new SteppedProcess(openSupervisorEngine({ path, args: [] }));
+    expect(node.run(({ elapsedMicros }) => elapsedMicros > 10e6).stdout).toBe(expected);
+  },
+);
 
 test('files, on the disk and in the folder of the test', async () => {
   const path = compile('cc', 'compared/files.c');

@@ -134,8 +134,9 @@ static void probe(Thread *thread) {
   // SIGSTOP would discard a pending SIGCONT.
   if (pending_signals(thread->process) & UINT64_C(1) << (SIGCONT - 1)) return;
   if (is_overdue) stretch.next_probe = 2 * stretch.time;
+  // A thread in exec may have taken the main thread's id already. It must not wait for a signal that was never sent.
+  if (syscall(SYS_tgkill, thread->process->pid, thread->tid, SIGSTOP) < 0) return;
   thread->probe_steps = is_overdue ? stretch.time / TIME_PER_PROBE_STEP : RANDOM_PROBE_STEPS;
-  syscall(SYS_tgkill, thread->process->pid, thread->tid, SIGSTOP);
 }
 
 void check_watchdog(Thread *running) {
