@@ -36,6 +36,12 @@ export function isEventLine(line: string): boolean {
   return line.includes('capcheck:') && LINE.test(line);
 }
 
+export function withoutEventLines(text: string): string {
+  if (!text.includes('capcheck:')) return text;
+  const lines = text.split(/(?<=\n)/);
+  return lines.filter((line) => !isEventLine(line)).join('');
+}
+
 /** The part of a model's `Host` that the lines stand for. */
 interface EventListener {
   elected(group: string): void;

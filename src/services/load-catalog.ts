@@ -100,7 +100,9 @@ async function describeServices(test: Test, { isLive = false }: TestModule): Pro
 
 async function describePrograms(test: Test, { definition, engines, isLive = false }: TestModule): Promise<System> {
   const { maelstromSystem } = await import('./maelstrom/maelstrom-system.ts');
+  const { openProgramTest } = await import('./maelstrom/program-test.ts');
   const label = (setting: string): string => (definition ? flagOf(setting) : `"maelstrom.${setting}"`);
   const overrides = { ...test.overrides, ...(isLive && { isLive }) };
-  return maelstromSystem({ ...test, overrides, flagDefinition: definition, recordedEngines: engines }, label);
+  const loaded = { ...test, overrides, flagDefinition: definition, recordedEngines: engines };
+  return maelstromSystem(openProgramTest(loaded, label));
 }

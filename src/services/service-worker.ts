@@ -1,18 +1,24 @@
 // Entry point of the thread that runs a test. See `RunThread`.
 import { workerData } from 'node:worker_threads';
+import type { RunOutput } from '../definition/run.ts';
 import { EventLog } from '../simulation/digest.ts';
 import { InternalError, ModuleError } from '../support/errors.ts';
+import { ownFaultsOf } from './definition/tests/defined-faults.ts';
 import { asServiceTest, loadAnyTest } from './definition/tests/load-test.ts';
 import { NotSimulatedError, ServiceError } from './definition/tests/service-error.ts';
-import { hasPrograms } from './definition/tests/test.ts';
+import { hasPrograms, type Test } from './definition/tests/test.ts';
 import { showWaitsIn } from './hosts/linux/channel.ts';
 import { installPlatform } from './hosts/node/platform/install.ts';
 import { onLongComputation } from './hosts/node/process/steps.ts';
-import { hostPrograms } from './maelstrom/hosted-runs.ts';
+import { maelstromSystem } from './maelstrom/maelstrom-system.ts';
+import { preparePrograms } from './maelstrom/prepare-programs.ts';
+import { openProgramTest } from './maelstrom/program-test.ts';
 import { deploy, type Deployment } from './simulated/deployment.ts';
 import { liveCommandOf } from './simulated/live-command.ts';
 import { PreparedTest } from './simulated/prepared-test.ts';
+import { loadSharedModules } from './simulated/test-process.ts';
 import {
+  type PlainRun,
   PROGRESS,
   REPLIES,
   type RunReply,
@@ -26,6 +32,7 @@ import {
 const { origin, port, counters } = workerData as ThreadData;
 showWaitsIn(counters.subarray(SUPERVISED));
 const onEvent = (): void => void Atomics.add(counters, PROGRESS, 1);
+const watcher = { onEvent, onStep: (step: string): void => post({ step }) };
 onLongComputation(onEvent);
 // The parent thread is blocked and can't receive our `error` or `exit` events, so report them as messages.
 let uncaught = '';
@@ -41,9 +48,24 @@ const isOfTest = (error: unknown): boolean => error instanceof ServiceError || e
 
 async function prepare(): Promise<{ deployment?: Deployment; test: Partial<PreparedTest> }> {
   const loaded = await loadAnyTest(origin);
-  if (hasPrograms(loaded)) return { test: { run: await hostPrograms(loaded, onEvent) } };
-  const deployment = await deploy(asServiceTest(loaded), { onEvent, onStep: (step) => post({ step }) });
+  if (hasPrograms(loaded)) return { test: { run: await hostPrograms(loaded) } };
+  const deployment = await deploy(asServiceTest(loaded), watcher);
   return { deployment, test: new PreparedTest(deployment, () => Atomics.load(counters, STOP) === 1) };
+}
+
+async function hostPrograms(test: Test): Promise<PreparedTest['run']> {
+  const opened = openProgramTest(test, String);
+  const system = maelstromSystem(opened);
+  const runPrograms = preparePrograms(
+    opened,
+    watcher,
+    ownFaultsOf(test).length > 0 ? await loadSharedModules(test) : {},
+  );
+  return (plan, options) => runPrograms(plan, { ...options, system });
+}
+
+function asPlainRun({ history, ...output }: RunOutput): PlainRun {
+  return { ...output, operations: history.operations };
 }
 
 function post(message: ThreadMessage): void {
@@ -59,8 +81,9 @@ function run({ plan, options, isLogged }: RunRequest): RunReply {
   try {
     if (prepared.status === 'rejected') throw prepared.reason;
     const { test } = prepared.value;
-    const result = plan ? test.run!(plan, { ...options, ...(isLogged && { log }), onProgress }) : test.survey!();
-    return { result, log: log.entries };
+    if (plan === undefined) return { result: test.survey!(), log: [] };
+    const output = test.run!(plan, { ...options, ...(isLogged && { log }), onProgress });
+    return { result: asPlainRun(output), log: log.entries };
   } catch (thrown) {
     const cause = thrown instanceof Error ? thrown.cause : undefined;
     const error = isOfTest(cause) ? cause : thrown;

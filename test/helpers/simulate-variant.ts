@@ -5,9 +5,7 @@ import { resolve } from 'node:path';
 import { type TestContext, vi } from 'vitest';
 import { finish } from '../../src/actions/run/finish.ts';
 import { performRuns } from '../../src/actions/run/perform-runs.ts';
-import type { RunOutput } from '../../src/definition/run.ts';
 import type { Runner, System } from '../../src/definition/systems/system.ts';
-import { History } from '../../src/history/history.ts';
 import type { Terminal } from '../../src/report/terminal.ts';
 import { chooseSettings } from '../../src/search/campaign/choose-settings.ts';
 import { composeHead } from '../../src/search/campaign/compose-head.ts';
@@ -70,10 +68,6 @@ export async function simulateVariant(
 function systemInThisThread(deployment: Deployment): System {
   const system = serviceSystem(deployment.test);
   const prepared = new PreparedTest(deployment, () => false);
-  const run: Runner['run'] = (plan, options) =>
-    outsidePromiseJob((): RunOutput => {
-      const { operations, ...rest } = prepared.run(plan, options);
-      return { ...rest, history: new History(operations) };
-    });
+  const run: Runner['run'] = (plan, options) => outsidePromiseJob(() => prepared.run(plan, options));
   return { ...system, runner: { ...system.runner, run } };
 }

@@ -6,7 +6,7 @@ const LAST_LINES = 24;
 /** Enough for the stacks of a few thousand goroutines. */
 const KEPT_CHARACTERS = 2 ** 21;
 /** Go and Rust print the cause of a crash before a long stack trace. */
-export const PANIC: RegExp = /^(?:panic: |fatal error: |SIG[A-Z]+: |thread '.*panicked at)/;
+const PANIC = /^(?:panic: |fatal error: |SIG[A-Z]+: |thread '.*panicked at)/;
 /**
  * Matches a long indented block, such as a stack trace. We cut out the middle, so that the error message above it stays
  * within the quoted lines.

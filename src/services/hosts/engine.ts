@@ -1,9 +1,7 @@
 import type { SyncScope } from '../../simulation/disk.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Node } from '../../simulation/node.ts';
-import type { Simulation } from '../../simulation/simulation.ts';
 import type { SessionReport, SupervisorMessage } from './linux/messages.ts';
 import type { Launch, SupervisorSession } from './linux/session.ts';
+import type { BootedMachine } from './node/process/machine.ts';
 
 /** A program that speaks Maelstrom's protocol, as the user named it. */
 export interface ProgramSpec {
@@ -37,11 +35,7 @@ export interface StartOptions {
 
 /** The node of a process whose engine schedules events of its own, between the caller's steps. */
 export interface HostedPlace {
-  readonly simulation: Simulation;
-  readonly node: Node;
-  readonly host: Host;
-  /** Called while the program writes. */
-  onOutput(stream: 'stdout' | 'stderr', text: string): void;
+  readonly machine: BootedMachine;
   /** Called after each event that has had a result. The steps of such a process return nothing. */
   onResult(result: StepResult): void;
   /** Asks for a step without input. */

@@ -4,7 +4,6 @@ import { type Anomaly, verdictOf } from '../../checkers/core/verdict.ts';
 import type { Operation } from '../../history/operation.generated.ts';
 import { cite, sentence } from '../../history/text/sentence.ts';
 import type { ObservationDeclaration } from '../../history/text/vocabulary.ts';
-import { stderrText } from './stderr-log.ts';
 
 /** The `f` of the observation with which a run ends if a node breaks the protocol. */
 export const MISBEHAVIOR = 'misbehavior';
@@ -53,6 +52,12 @@ export function withProtocol(ofWorkload: readonly Guarantee[], ofUser: readonly 
         : history.view(guarantee.check),
   });
   return unlessUntested(askedFor(ofWorkload, ofUser).map(unlessEndedEarly), [PROTOCOL]);
+}
+
+/** The end of an error message about a node. It starts with a newline. */
+export function stderrText(node: string, lines: readonly string[]): string {
+  if (lines.length === 0) return `\n${node} wrote nothing to stderr.`;
+  return `\nLast lines of its stderr:${lines.map((line) => `\n  ${node} | ${line}`).join('')}`;
 }
 
 function anomalyOf(entry: Operation): Anomaly {

@@ -1,4 +1,4 @@
-import { mkdirSync, realpathSync } from 'node:fs';
+import { mkdirSync, realpathSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { Host } from '../../simulation/host.ts';
 import type { Node } from '../../simulation/node.ts';
@@ -9,11 +9,15 @@ import type { Launch } from '../hosts/linux/session.ts';
 import { HostDisk } from '../simulated/commands/host-disk.ts';
 import { openHost } from '../simulated/commands/open-host.ts';
 import { describeHost } from '../simulated/commands/role-context.ts';
+import { folderOfRuns } from './engines/confine-program.ts';
+
+let runFolders = 0;
 
 /** The hosts of a run's native programs. They are those of `command()`, but with a standard input for a network. */
 export class ProgramHosts {
   readonly #test: Test;
   readonly #hosts = new Map<string, IsolatedHost>();
+  #folder: string | undefined;
 
   constructor(test: Test) {
     this.#test = test;
@@ -37,8 +41,17 @@ export class ProgramHosts {
     });
   }
 
+  /** The real folder of a node whose engine has no simulated disk. */
+  folderOf({ name }: Node): string {
+    this.#folder ??= join(folderOfRuns(), String(++runFolders).padStart(9, '0'));
+    const folder = join(this.#folder, name);
+    mkdirSync(folder, { recursive: true });
+    return folder;
+  }
+
   close(): void {
     for (const name of this.#hosts.keys()) this.#close(name);
+    if (this.#folder !== undefined) rmSync(this.#folder, { recursive: true, force: true, maxRetries: 3 });
   }
 
   #close(name: string): void {

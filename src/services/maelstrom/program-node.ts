@@ -1,5 +1,4 @@
-import { stripVTControlCharacters } from 'node:util';
-import { isEventLine, PrintedEvents } from '../../history/printed-events.ts';
+import { isEventLine } from '../../history/printed-events.ts';
 import { countOf } from '../../history/text/plain-text.ts';
 import { CLOCK_START_MICROS } from '../../simulation/clock.ts';
 import { kindOfFile } from '../../simulation/disk-files.ts';
@@ -7,11 +6,9 @@ import type { Host } from '../../simulation/host.ts';
 import type { Kernel } from '../../simulation/kernel.ts';
 import type { Node, Program } from '../../simulation/node.ts';
 import type { Message, Request } from '../../simulation/request.ts';
-import type { Simulation } from '../../simulation/simulation.ts';
 import type { Timer } from '../../simulation/timer.ts';
 import { ModuleError } from '../../support/errors.ts';
 import { MICROS_PER_SECOND } from '../../support/units.ts';
-import type { LogWatcher } from '../definition/servers/log-watcher.ts';
 import {
   type Engine,
   type HostedPlace,
@@ -21,13 +18,13 @@ import {
   type StepResult,
 } from '../hosts/engine.ts';
 import { SupervisorError } from '../hosts/linux/channel.ts';
-import type { Misbehavior } from './misbehavior.ts';
+import type { BootedMachine } from '../hosts/node/process/machine.ts';
+import { type Misbehavior, stderrText } from './misbehavior.ts';
 import type { ProgramHosts } from './program-hosts.ts';
 import type { RequestBody } from './protocol/client.ts';
 import { bodyOf, type Envelope, envelopeOf, excerpt, parseOutputLine, ProtocolError } from './protocol/envelope.ts';
 import { isClientId } from './protocol/wire.ts';
 import { SERVICE_IDS } from './services.ts';
-import { StderrLog, stderrText } from './stderr-log.ts';
 
 /** The sender of `init`. It is not a node of the simulation. */
 export const INIT_CLIENT = 'c0';
@@ -41,14 +38,12 @@ const NEVER_MICROS = 1e12;
 /** Limits one node's messages and wake-ups. Maelstrom couldn't route this many either. */
 const MAX_EVENTS_PER_SECOND = 100_000;
 
-/** Everything that one node needs from its run. The same environment is reused when the node's process restarts. */
+/** Everything that one process needs from its run. */
 export interface NodeEnvironment {
-  readonly simulation: Simulation;
   readonly kernel: Kernel;
   readonly node: Node;
   readonly engine: Engine;
   readonly hosts: ProgramHosts;
-  readonly logs: LogWatcher;
   /** The time that a process has to answer each request of `setup`. */
   readonly startSeconds: number;
   /** The node's wall clock at the start of the run, in microseconds since 1970. */
@@ -61,25 +56,20 @@ export interface NodeEnvironment {
   readonly healMicros: number;
   /** The longest that a client's request is held back, so that it can be delivered together with other input. */
   readonly burstMicros: number;
-  folder(this: void): string;
   isKnownId(this: void, id: string): boolean;
   send(host: Host<Message>, envelope: Envelope): void;
   /** Called when a process has answered all of `setup`. */
   onReady(): void;
-  onLimit(name: string): void;
   onMisbehavior(misbehavior: Misbehavior): void;
 }
 
 /** Runs one process of a program as a node: messages go to its standard input, and its lines of output are sent. */
 export class ProgramNode implements Program {
+  readonly #machine: BootedMachine;
   readonly #host: Host<Message>;
   readonly #environment: NodeEnvironment;
-  readonly #stderr: StderrLog;
-  readonly #events: PrintedEvents;
   #process: ProgramProcess | undefined;
   #isStopped = false;
-  /** What is wrong with a printed line. The program is still running when that is found. */
-  #malformed: string | undefined;
   /** The number of answered setup requests. */
   #setupDone = 0;
   #setupTimer: Timer | undefined;
@@ -93,26 +83,23 @@ export class ProgramNode implements Program {
   #input = '';
   #inputTimer: { readonly timer: Timer; readonly atMicros: number } | undefined;
   #wakeTimer: { readonly timer: Timer; readonly monotonicMicros: number } | undefined;
+  #unfinishedLog = '';
   #unfinishedLine = '';
   #unfinishedTimer: Timer | undefined;
   #activity = { second: 0, events: 0 };
 
-  constructor(host: Host<Message>, environment: NodeEnvironment) {
-    this.#host = host;
+  constructor(machine: BootedMachine, environment: NodeEnvironment) {
+    this.#machine = machine;
+    this.#host = machine.host as Host<Message>;
     this.#environment = environment;
-    this.#events = new PrintedEvents(host, (problem) => (this.#malformed ??= problem));
-    this.#stderr = new StderrLog((lines) =>
-      host.annotate('log', () => ({ stream: 'stderr', text: stripVTControlCharacters(lines.join('\n')) })),
-    );
+    machine.onStop(() => this.stop());
   }
 
   start(): void {
-    const { engine, folder, simulation, node, hosts } = this.#environment;
+    const { engine, node, hosts } = this.#environment;
+    const folder = (): string => hosts.folderOf(node);
     const place: HostedPlace = {
-      simulation,
-      node,
-      host: this.#host,
-      onOutput: (stream, text) => this.#events.read(stream, text),
+      machine: this.#machine,
       onResult: (result) => this.#accept(result),
       wake: () => this.#write('', 0),
       openHost: (launchIn) => hosts.open(node, this.#host, launchIn),
@@ -131,7 +118,7 @@ export class ProgramNode implements Program {
   }
 
   describeState(): Readonly<Record<string, unknown>> {
-    return this.#events.state;
+    return this.#machine.events.state;
   }
 
   pause(): void {
@@ -142,13 +129,15 @@ export class ProgramNode implements Program {
     if (this.#isStopped) return;
     this.#isStopped = true;
     this.#process?.kill();
-    this.#stderr.flush();
-    this.#environment.logs.flush();
+    this.#machine.tcp.kill();
+    this.#flushLog();
+    this.#machine.logs?.flush();
   }
 
   /** A problem of this node as an error message, with its last lines of standard error. */
   describe(problem: string): string {
-    return `${this.#host.name} ${problem}${stderrText(this.#host.name, this.#stderr.excerpt())}`;
+    this.#flushLog();
+    return `${this.#host.name} ${problem}${stderrText(this.#host.name, this.#machine.processes.lastOutput())}`;
   }
 
   get #isReady(): boolean {
@@ -213,17 +202,28 @@ export class ProgramNode implements Program {
     this.#inputTimer = undefined;
     this.#countEvent();
     const step = this.#callEngine(() => this.#process!.step({ monotonicMicros, wallMicros }, input));
-    this.#events.read('stderr', step.stderr);
-    this.#events.read('stdout', step.stdout);
+    this.#logWholeLines(step.stderr);
+    for (const name of step.limits ?? []) this.#machine.noteLimit(name);
+    this.#machine.events.read('stdout', step.stdout);
+    this.#machine.throwIfFailed();
     this.#accept(step);
     if (!this.#isStopped) this.#scheduleWake(step, monotonicMicros);
   }
 
+  /** A program that does not buffer its standard error may write one line in several steps. */
+  #logWholeLines(text: string): void {
+    const end = text.lastIndexOf('\n') + 1;
+    this.#unfinishedLog += text.slice(0, end);
+    if (end > 0 || this.#unfinishedLog.length > MAX_LINE_LENGTH) this.#flushLog();
+    this.#unfinishedLog += text.slice(end);
+  }
+
+  #flushLog(): void {
+    if (this.#unfinishedLog !== '') this.#machine.log('stderr', this.#unfinishedLog);
+    this.#unfinishedLog = '';
+  }
+
   #accept(step: StepResult): void {
-    this.#stderr.write(step.stderr);
-    this.#environment.logs.write('stderr', step.stderr);
-    if (this.#malformed !== undefined && !this.#isStopped) return this.#misbehave('invalid-output', this.#malformed);
-    for (const name of step.limits ?? []) this.#environment.onLimit(name);
     if (step.stdout !== '') this.#read(step.stdout);
     if (!this.#isStopped && step.exit !== undefined)
       this.#misbehave(
@@ -249,7 +249,7 @@ export class ProgramNode implements Program {
       return call();
     } catch (error) {
       if (!(error instanceof ProgramFailure || error instanceof SupervisorError)) throw error;
-      if (error instanceof ProgramFailure) this.#stderr.write(error.stderr);
+      if (error instanceof ProgramFailure) this.#logWholeLines(error.stderr);
       throw new ModuleError(this.describe(`was stopped: ${error.message}`));
     }
   }
@@ -352,6 +352,6 @@ export class ProgramNode implements Program {
 
   #misbehave(kind: Misbehavior['kind'], problem: string): void {
     this.stop();
-    this.#environment.onMisbehavior({ kind, problem, stderr: this.#stderr.excerpt() });
+    this.#environment.onMisbehavior({ kind, problem, stderr: this.#machine.processes.lastOutput() });
   }
 }

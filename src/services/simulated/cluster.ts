@@ -1,7 +1,7 @@
 import { faultEventOf } from '../../history/fault-intervals.ts';
 import { clipped } from '../../history/text/plain-text.ts';
 import type { Host } from '../../simulation/host.ts';
-import type { Node, Place } from '../../simulation/node.ts';
+import type { Node, Place, Program } from '../../simulation/node.ts';
 import type { Simulation } from '../../simulation/simulation.ts';
 import type { CallLayer } from '../definition/calls/call-layer.ts';
 import { httpProtocol } from '../definition/calls/http-protocol.ts';
@@ -50,9 +50,11 @@ export interface ClusterOptions {
    * look up.
    */
   readonly recordsCalls?: boolean;
+  /** Set if no host runs a simulated Node process. Such a run leaves the globals alone, and so can use any thread. */
+  readonly skipsPlatform?: boolean;
 }
 
-/** The hosts of one run of services: nodes of a simulation that have TCP and can run Node processes. */
+/** The hosts of one run of services: nodes of a simulation that have logs and TCP, and can run Node processes. */
 export class SimulatedCluster {
   /** The server that the `leader` hook last returned. */
   leader: string | undefined = undefined;
@@ -102,6 +104,17 @@ export class SimulatedCluster {
     });
     // Create the TCP stack now, so that the host refuses connections even if a fault prevents it from booting.
     this.#chassisOf(node, prepared.graceMicros);
+    return node;
+  }
+
+  /**
+   * Adds a server that talks on its standard streams. The kernel delivers messages to its program, and not packets to
+   * its host.
+   */
+  addPipedServer(name: string, place: Place, programOn: (machine: BootedMachine) => Program): Node {
+    const node = this.#simulation.addNode(name, place, 'server', (host) => programOn(this.#boot(host)));
+    this.#chassisOf(node);
+    node.os = undefined;
     return node;
   }
 
@@ -230,10 +243,7 @@ export class SimulatedCluster {
    * @throws Error inside a promise job, such as directly after an `await`
    */
   run<T>(simulate: () => T): T {
-    assertCanDrain();
-    const uninstall = installPlatform(
-      this.#simulation.kernel.trace !== undefined || this.#options.recordsCalls === true,
-    );
+    const uninstall = this.#options.skipsPlatform === true ? undefined : this.#installPlatform();
     try {
       const result = simulate();
       if (this.#options.mayNeverStart !== true)
@@ -245,10 +255,22 @@ export class SimulatedCluster {
         for (const machine of this.#machines.values()) machine.stop('end-of-run');
         for (const logs of this.#options.logs?.values() ?? []) logs.end();
       } finally {
-        uninstall();
-        saveCompiledModules();
+        uninstall?.();
       }
     }
+  }
+
+  get #tracesSources(): boolean {
+    return this.#simulation.kernel.trace !== undefined && this.#options.skipsSources !== true;
+  }
+
+  #installPlatform(): () => void {
+    assertCanDrain();
+    const uninstall = installPlatform(this.#tracesSources || this.#options.recordsCalls === true);
+    return () => {
+      uninstall();
+      saveCompiledModules();
+    };
   }
 
   /**
@@ -287,9 +309,7 @@ export class SimulatedCluster {
       logs: this.#options.logs?.get(node.name),
       isInterrupted,
       findsSources: () =>
-        calls && recordsCalls
-          ? calls.findsSources && node.role === 'server' && runsUserCode()
-          : kernel.trace !== undefined && this.#options.skipsSources !== true,
+        calls && recordsCalls ? calls.findsSources && node.role === 'server' && runsUserCode() : this.#tracesSources,
       usedKeys: this.#usedKeys,
       limits: new Set<string>(),
       recordsEffects: true,

@@ -1,9 +1,11 @@
 import { dirname } from 'node:path';
 import type { Plan } from '../../definition/plan.ts';
-import type { SimulateOptions } from '../../definition/run.ts';
+import type { RunOutput, SimulateOptions } from '../../definition/run.ts';
 import { type KeyedSecrets, Redactor } from '../../definition/secrets/redactor.ts';
 import { LastOutput } from '../../history/text/last-output.ts';
+import type { Program } from '../../simulation/node.ts';
 import type { Simulation } from '../../simulation/simulation.ts';
+import { describeVariables } from '../../support/variables.ts';
 import { migratingRolesOf } from '../definition/nodes/migrations.ts';
 import type { PreparedNode } from '../definition/nodes/node-implementation.ts';
 import { type NamedPorts, namedPortsOf, possibleWorkersOf } from '../definition/nodes/readiness.ts';
@@ -13,18 +15,22 @@ import { buildTestTopology } from '../definition/tests/describe-test.ts';
 import {
   aliasesOf,
   allHosts,
+  describeUnresolved,
   hostsOf,
   isAtomic,
   isSupervised,
+  type ResolvedTest,
   roleOf,
   type ServiceTest,
 } from '../definition/tests/test.ts';
 import { faultLimitsOf } from '../definition/tests/test-faults.ts';
+import type { BootedMachine } from '../hosts/node/process/machine.ts';
+import { describeReadFiles } from '../hosts/node/process/read-files.ts';
 import { secretsOf } from '../runs/with-secrets.ts';
 import { type ClusterOptions, SimulatedCluster } from './cluster.ts';
 import { prepareSupervised, type SupervisedHosts } from './commands/supervised-role.ts';
 import { RoleOperator } from './role-operator.ts';
-import { loadSharedModules } from './test-process.ts';
+import { loadSharedModules, usedVariables } from './test-process.ts';
 
 /** Runs begin this long after the migrations, so that migration timestamps are in the past and leases have expired. */
 const MIGRATED_AGE_MICROS = 3_600_000_000;
@@ -45,10 +51,18 @@ export interface Watcher {
   readonly onStep: (step: string) => void;
 }
 
-interface AssemblyOptions extends Pick<ClusterOptions, 'calls' | 'skipsSources'>, Pick<SimulateOptions, 'interrupt'> {
+interface AssemblyOptions
+  extends Pick<ClusterOptions, 'calls' | 'skipsSources' | 'skipsPlatform'>, Pick<SimulateOptions, 'interrupt'> {
   /** Undefined while the test is being prepared. */
   readonly plan?: Plan;
+  /** Set if the servers talk on their standard streams. It replaces the `boot` of their nodes. */
+  readonly programOn?: (machine: BootedMachine) => Program;
 }
+
+type DeploymentParts<Test extends ResolvedTest> = Pick<
+  Deployment<Test>,
+  'test' | 'nodes' | 'supervised' | 'sharedModules' | 'watcher' | 'close'
+>;
 
 /** Prepares the nodes of a test for simulations in this thread. */
 export async function deploy(loaded: ServiceTest, { onEvent, onStep }: Watcher): Promise<Deployment> {
@@ -77,10 +91,10 @@ function withSupervisedProcesses(test: ServiceTest): ServiceTest {
 }
 
 /** The prepared nodes of a test, which serve one simulation at a time. */
-export class Deployment {
-  readonly test: ServiceTest;
-  /** By role. */
-  readonly nodes: ReadonlyMap<string, PreparedNode>;
+export class Deployment<Test extends ResolvedTest = ServiceTest> {
+  readonly test: Test;
+  /** By role. Programs that talk on their standard streams have no `boot`. */
+  readonly nodes: ReadonlyMap<string, Partial<PreparedNode>>;
   /** The command nodes, plus the hosts that run other nodes' migrations. */
   readonly supervised: ReadonlyMap<string, SupervisedHosts>;
   readonly sharedModules: Readonly<Record<string, unknown>>;
@@ -93,7 +107,7 @@ export class Deployment {
   /** The output of the latest simulation. */
   output: LastOutput = new LastOutput();
 
-  constructor(parts: Pick<Deployment, 'test' | 'nodes' | 'supervised' | 'sharedModules' | 'watcher' | 'close'>) {
+  constructor(parts: DeploymentParts<Test>) {
     this.test = parts.test;
     this.nodes = parts.nodes;
     this.supervised = parts.supervised;
@@ -106,14 +120,15 @@ export class Deployment {
   }
 
   /**
-   * Adds the servers to a simulation. If the test has supervised nodes, migrations or custom faults, the servers stay
-   * down until the returned operator starts them.
+   * Adds the servers to a simulation. A test with supervised nodes, migrations or custom faults has an operator. Servers
+   * that talk TCP then stay down until it starts them.
    */
   assemble(
     simulation: Simulation,
     state: InitialState,
-    { plan, calls, interrupt = false, skipsSources = false }: AssemblyOptions = {},
+    assembly: AssemblyOptions = {},
   ): { cluster: SimulatedCluster; operator?: RoleOperator } {
+    const { plan, calls, programOn, interrupt = false, skipsSources = false, skipsPlatform = false } = assembly;
     const { test, sharedModules, watcher, supervised } = this;
     const seed = plan?.seed ?? 0;
     const output = (this.output = new LastOutput());
@@ -132,6 +147,7 @@ export class Deployment {
       mayNeverStart: plan !== undefined && (plan.isColdStart === true || hasOperator),
       isInterrupted: interrupt,
       skipsSources,
+      skipsPlatform,
       aliases: aliasesOf(test),
       nameBinary: test.nameFrame,
       ...(calls && { calls, recordsCalls: isAtomic(test) }),
@@ -142,7 +158,7 @@ export class Deployment {
     simulation.kernel.watch(watcher.onEvent);
     if (state.isMigrated) simulation.kernel.runUntil(MIGRATED_AGE_MICROS);
     watcher.onStep(`starting ${[...this.nodes.keys()].join(', ')}`);
-    this.#addServers(simulation, cluster, seed, state);
+    this.#addServers(simulation, cluster, state, assembly);
     for (const { disk } of simulation.nodes) {
       disk.savedChanges = plan?.savedChanges ?? {};
       if (disk.fileSystem === 'posix') disk.fileSystem = plan?.fileSystem ?? 'posix';
@@ -159,6 +175,7 @@ export class Deployment {
       output,
       seed,
       mayOverlap,
+      startsRoles: programOn === undefined,
       supervised,
       migrators,
       restored,
@@ -167,6 +184,51 @@ export class Deployment {
       onStep: this.#redacting(output),
     };
     return { cluster, operator: new RoleOperator(simulation, cluster, options) };
+  }
+
+  /** Why a run cannot pass, if a node has hidden a race since the last call. */
+  takeDoubt(): string | undefined {
+    return [...this.nodes.values()].flatMap((node) => node.takeDoubt?.() ?? [])[0];
+  }
+
+  /**
+   * Records what limits the run that has just ended. That includes stores that nothing connected to: a misconfigured
+   * service, such as one that reads the wrong variable, may still answer requests.
+   */
+  recordCaveats({ recorder }: Simulation, cluster: SimulatedCluster, ofState: string | undefined): void {
+    const unused = Object.entries(this.test.nodes)
+      .flatMap(([role, { isStore }]) => (isStore === true ? hostsOf(this.test, role) : []))
+      .filter((host) => !cluster.tcpOf(host).hasAccepted)
+      .map(
+        (host) => `Nothing connected to "${host}". Check the service's env, and that some operation uses this store.`,
+      );
+    const caveats = [
+      ...cluster.describeWrongPorts(),
+      ...cluster.unresolvedNames().map(describeUnresolved),
+      ...unused,
+      ...[...this.nodes.values()].flatMap((node) => node.caveatsOfRun?.() ?? []),
+      ...(ofState === undefined ? [] : [ofState]),
+      ...cluster.describeLimits(),
+    ];
+    if (caveats.length > 0) recorder.observe('nemesis', 'caveats', caveats);
+  }
+
+  /** Calls `simulate`, and adds to its run the engines, files and variables that it depended on. */
+  withDependencies(simulate: () => RunOutput): RunOutput {
+    usedVariables.clear();
+    const run = simulate();
+    const engines = [...this.nodes].flatMap(([role, { engine }]) =>
+      engine === undefined ? [] : [[role, engine] as const],
+    );
+    const ofNodes = [...this.nodes.values()].map((node) => node.environment ?? {});
+    const environment = [describeReadFiles(this.test.file), ...ofNodes, describeVariables(usedVariables)].flatMap(
+      (part) => Object.entries(part),
+    );
+    return {
+      ...run,
+      ...(engines.length > 0 && { engines: Object.fromEntries(engines) }),
+      ...(environment.length > 0 && { environment: Object.fromEntries(environment) }),
+    };
   }
 
   /** A fingerprint of everything that affects the roles' startup, except the files that they read. */
@@ -189,8 +251,15 @@ export class Deployment {
     };
   }
 
-  #addServers(simulation: Simulation, cluster: SimulatedCluster, seed: number, { kept }: InitialState): void {
-    const { servers } = buildTestTopology(this.test);
+  #addServers(
+    simulation: Simulation,
+    cluster: SimulatedCluster,
+    { kept }: InitialState,
+    { plan, programOn }: AssemblyOptions,
+  ): void {
+    const seed = plan?.seed ?? 0;
+    // Shrinking may remove programs, since they learn of their peers in the run.
+    const { servers } = programOn === undefined ? buildTestTopology(this.test) : plan!.topology;
     for (const hosts of this.supervised.values()) hosts.reset(seed);
     for (const [role, node] of this.nodes) {
       node.reset?.(seed, kept.get(role));
@@ -198,11 +267,16 @@ export class Deployment {
       const { protocol, supervised, fileSystem = 'posix' } = this.test.nodes[role]!;
       const boot: PreparedNode['boot'] = (machine) => {
         const store = supervised?.front?.(machine);
-        return node.boot(machine) ?? store;
+        return node.boot!(machine) ?? store;
       };
       const prepared = { ...node, boot };
-      for (const server of servers.filter(({ name }) => hosts.includes(name)))
-        cluster.addServer(server.name, server, prepared, protocol).disk.fileSystem = this.test.fileSystem ?? fileSystem;
+      for (const server of servers.filter(({ name }) => hosts.includes(name))) {
+        const { disk } =
+          programOn === undefined
+            ? cluster.addServer(server.name, server, prepared, protocol)
+            : cluster.addPipedServer(server.name, server, programOn);
+        disk.fileSystem = this.test.fileSystem ?? fileSystem;
+      }
     }
     const caveats = [...new Set([...this.nodes.values()].flatMap((node) => node.caveats ?? []))];
     if (caveats.length > 0) simulation.recorder.observe('nemesis', 'caveats', caveats);

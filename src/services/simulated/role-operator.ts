@@ -29,7 +29,7 @@ import {
   startTimeoutOf,
 } from '../definition/nodes/role-life.ts';
 import { ServiceError } from '../definition/tests/service-error.ts';
-import { allHosts, hostsOf, isSupervised, type ServiceTest } from '../definition/tests/test.ts';
+import { allHosts, hostsOf, isSupervised, type ResolvedTest } from '../definition/tests/test.ts';
 import type { Launch } from '../hosts/linux/session.ts';
 import { LEFT_OUT } from '../runs/fault-performer.ts';
 import type { SimulatedCluster } from './cluster.ts';
@@ -45,11 +45,13 @@ const POLL_MICROS = POLL_MILLIS * MICROS_PER_MILLI;
 const MAX_ELECTION_MICROS = 20_000_000;
 
 interface OperatorOptions {
-  readonly test: ServiceTest;
+  readonly test: ResolvedTest;
   readonly sharedModules: Readonly<Record<string, unknown>>;
   readonly output: LastOutput;
   readonly seed: number;
   readonly mayOverlap: boolean;
+  /** Whether the servers stay down until `start` brings them up, one role at a time. */
+  readonly startsRoles: boolean;
   /** By role. */
   readonly supervised: ReadonlyMap<string, SupervisedHosts>;
   /** The hosts that run the migrations, by role. Empty if the run starts with data that is already migrated. */
@@ -75,7 +77,7 @@ export class RoleOperator implements Operator {
   readonly finalPhase: Future<true>;
   readonly #simulation: Simulation;
   readonly #cluster: SimulatedCluster;
-  readonly #test: ServiceTest;
+  readonly #test: ResolvedTest;
   readonly #output: LastOutput;
   readonly #options: OperatorOptions;
   /**
@@ -90,7 +92,6 @@ export class RoleOperator implements Operator {
   #faults!: SimulatedFaults;
   #pendingFailovers = 0;
 
-  /** Takes all servers down, so that `start` can bring them up one role at a time. */
   constructor(simulation: Simulation, cluster: SimulatedCluster, options: OperatorOptions) {
     const { test, sharedModules, output } = options;
     this.#options = options;
@@ -103,7 +104,7 @@ export class RoleOperator implements Operator {
     this.finalPhase = new Future(simulation.kernel);
     simulation.operator = this;
     simulation.kernel.network.spared = HOOK_HOST;
-    for (const name of allHosts(test)) simulation.crash(simulation.nodeNamed(name));
+    if (options.startsRoles) for (const name of allHosts(test)) simulation.crash(simulation.nodeNamed(name));
     simulation.addNode(HOOK_HOST, zonePlace(0), 'client', (host) => {
       this.#host = host;
       this.#hooks = new HookProcess(cluster.machineOf(host), test, sharedModules);
@@ -114,6 +115,13 @@ export class RoleOperator implements Operator {
 
   get standIn(): string {
     return this.#remaining(leadingRoleOf(this.#test))[0]!;
+  }
+
+  /** For a run that ends without `recover`: set if one of the test's own faults has not ended. */
+  get unendedFault(): Ending | undefined {
+    const { ending, pending } = this.#faults;
+    if (ending !== undefined || pending === 0) return ending;
+    return { type: 'failed', message: 'the "stop" of a fault had not succeeded at the end of the run.' };
   }
 
   /**

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { type Commit, recordCommit } from '../../../src/history/observations.ts';
-import { isEventLine, PrintedEvents } from '../../../src/history/printed-events.ts';
+import { isEventLine, PrintedEvents, withoutEventLines } from '../../../src/history/printed-events.ts';
 
 function read(...pieces: readonly string[]): { seen: unknown[]; problems: string[]; state: unknown } {
   const seen: unknown[] = [];
@@ -50,4 +50,10 @@ test('entries agree whatever the order of their fields', () => {
   const commit = (server: string, entry: unknown) => recordCommit(committed, 'log', 1, { server, entry, micros: 0 });
   expect([commit('n1', { a: 1, b: 2 }), commit('n2', { b: 2, a: 1 })]).toEqual([undefined, undefined]);
   expect(commit('n3', { a: 1, b: 3 })).toMatchObject({ position: 1, earlier: { server: 'n1' } });
+});
+
+test('logs leave out the lines for capcheck, also if one write has others too', () => {
+  expect(withoutEventLines('started\ncapcheck:elected raft\nleading\n')).toBe('started\nleading\n');
+  expect(withoutEventLines('capcheck:state {}\n')).toBe('');
+  expect(withoutEventLines('capcheck: a note\n')).toBe('capcheck: a note\n');
 });

@@ -41,5 +41,6 @@ export function maelstromNode(path: string, options: MaelstromNodeOptions = {}):
   if (count === 0) throw new TypeError('"ids" of maelstromNode() is empty.');
   if (ids !== undefined && ids.length !== count)
     throw new TypeError(`"count" is ${count}, but there are ${ids.length} ids.`);
-  return defineNode({ program: { path, args }, count, ...(ids && { ids }) });
+  // As under WASI, the disk behaves like ext4.
+  return defineNode({ program: { path, args }, fileSystem: 'ordered', count, ...(ids && { ids }) });
 }

@@ -1,5 +1,4 @@
 import { constants } from 'node:os';
-import { describeLimit, limitNamed } from '../../definition/limits.ts';
 import {
   type ClockReadings,
   type Engine,
@@ -57,8 +56,6 @@ class SupervisedProcess implements ProgramProcess {
       this.onReport(report);
       if (type === 'exit') step.exit = signal === 0 ? code : signalName(signal);
       if (type === 'limit') limits.push(bytes.toString());
-      if (type === 'limit' && limitNamed(bytes.toString()).fails)
-        step.stderr += `capcheck: ${describeLimit(bytes.toString(), ['the program'])}\n`;
     };
     this.#session.send({ type: 'input', bytes: Buffer.from(input) });
     try {

@@ -102,7 +102,7 @@ function surveyNodes(deployment: Deployment): Surveyed {
 function startNodes(
   deployment: Deployment,
   state: InitialState,
-  recorded: readonly PreparedNode[] = [],
+  recorded: readonly Partial<PreparedNode>[] = [],
 ): MeasuredStart {
   const simulation = new Simulation(0);
   const { cluster } = deployment.assemble(simulation, state);

@@ -9,6 +9,7 @@ import { completeTest } from '../../../../src/services/definition/tests/load-tes
 import type { MaelstromSettings } from '../../../../src/services/definition/tests/test-definition.ts';
 import type { ClockReadings, Engine, StartOptions, StepResult } from '../../../../src/services/hosts/engine.ts';
 import { maelstromSystem } from '../../../../src/services/maelstrom/maelstrom-system.ts';
+import { openProgramTest } from '../../../../src/services/maelstrom/program-test.ts';
 
 export interface Received {
   readonly src: string;
@@ -103,7 +104,7 @@ export function fakeProgram(handle: Handler, flags: FakeFlags = {}, name: Engine
     maelstrom: { rate: 10, ...settings },
   };
   const test = completeTest(contentOf({ definition }), { file: 'fake.ts', exportName: 'default', overrides: {} });
-  const system = maelstromSystem(test, flagOf, () => ({ engine, hash: '0123', reason: undefined }));
+  const system = maelstromSystem(openProgramTest(test, flagOf, () => ({ engine, hash: '0123', reason: undefined })));
   const run = (seed = 1): CheckedRun =>
     simulatePlan(system, drawPlan(system, { ...system.defaults, seed }), { trace: true });
   const tryOut = (): void =>

@@ -5,7 +5,7 @@ import { node } from '../../../../src/services/definition/nodes/node.ts';
 import { contentOf, defineTest } from '../../../../src/services/definition/tests/define-test.ts';
 import { completeTest } from '../../../../src/services/definition/tests/load-test.ts';
 import type { Test } from '../../../../src/services/definition/tests/test.ts';
-import { maelstromSystem } from '../../../../src/services/maelstrom/maelstrom-system.ts';
+import { openProgramTest } from '../../../../src/services/maelstrom/program-test.ts';
 import { readOptions } from '../../../../src/services/maelstrom/options.ts';
 import { counter } from '../../../../src/workloads/catalogue/objects.ts';
 import { runCliHere } from '../../../helpers/run-cli-here.ts';
@@ -59,6 +59,6 @@ describe('a test file', () => {
     [{ messages: {} }, 'remove "messages"'],
     [{ client: () => ({}) }, '"client" does not apply to maelstromNode() tests'],
   ])('with %j is refused', (changes, message) => {
-    expect(() => maelstromSystem(load(changes), flagOf)).toThrow(message);
+    expect(() => openProgramTest(load(changes), flagOf)).toThrow(message);
   });
 });

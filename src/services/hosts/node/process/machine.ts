@@ -1,6 +1,6 @@
 import { stripVTControlCharacters } from 'node:util';
 import { effectReader } from '../../../../history/effects.ts';
-import { isEventLine, PrintedEvents } from '../../../../history/printed-events.ts';
+import { PrintedEvents, withoutEventLines } from '../../../../history/printed-events.ts';
 import { CLOCK_START_MICROS, EPOCH_MICROS } from '../../../../simulation/clock.ts';
 import type { Disk } from '../../../../simulation/disk.ts';
 import { mix } from '../../../../simulation/hash.ts';
@@ -49,6 +49,13 @@ export interface Chassis {
   readonly onOutput: ((host: string, stream: OutputStream, text: string) => void) | undefined;
 }
 
+/** Reads a standard output that carries messages, and so is no log. */
+interface OutputPipe {
+  write(text: string): void;
+  /** Called after each event of the machine. */
+  flush(): void;
+}
+
 /** One boot of a host. It runs each callback as an event: the callback, its ticks and promise jobs, then its writes. */
 export class BootedMachine implements Hardware {
   readonly host: Host;
@@ -63,6 +70,7 @@ export class BootedMachine implements Hardware {
   readonly isWatched: boolean;
   readonly isInterrupted: boolean;
   readonly events: PrintedEvents;
+  pipe: OutputPipe | undefined = undefined;
   readonly #chassis: Chassis;
   /** Notifications of the TCP stack that wait for a paused or busy program. */
   readonly #inbox: (() => void)[] = [];
@@ -104,6 +112,11 @@ export class BootedMachine implements Hardware {
       drain();
     });
     this.#isInEvent = false;
+    this.throwIfFailed();
+    this.pipe?.flush();
+  }
+
+  throwIfFailed(): void {
     if (this.#failure !== undefined) throw this.#failure;
   }
 
@@ -148,21 +161,29 @@ export class BootedMachine implements Hardware {
   }
 
   log(stream: OutputStream, written: string): void {
+    if (stream === 'stdout' && this.pipe !== undefined) {
+      this.events.read(stream, written);
+      return this.pipe.write(written);
+    }
     const text = stripVTControlCharacters(written);
     // These lines would crowd out the program's own on the page, and in the last output before an exit.
-    const isForUser = !isEventLine(text) || text.trimEnd().includes('\n');
-    if (isForUser) this.host.annotate('log', () => ({ stream, text }));
+    const shown = withoutEventLines(text);
+    if (shown !== '') this.host.annotate('log', () => ({ stream, text: shown }));
     if (this.#chassis.isRewound !== true) this.events.read(stream, text);
     else if (text.includes('capcheck:agreed')) this.noteLimit('agreement-in-trials');
     if (stream === 'stdout' && this.#chassis.recordsEffects) this.#readEffects(text);
     this.logs?.write(stream, text);
-    if (isForUser) this.processes.recordOutput(stream, text);
+    if (shown !== '') this.processes.recordOutput(stream, shown);
     this.#chassis.onOutput?.(this.host.name, stream, text);
   }
 
   recordShutdown(exit: ProcessExit, cwd: string): void {
     this.host.observe('shutdown', { code: exit.code });
     this.processes.recordShutdown(exit, cwd);
+  }
+
+  hasReached(limit: string): boolean {
+    return this.#chassis.limits.has(limit);
   }
 
   noteLimit(name: string): void {

@@ -42,6 +42,11 @@ export class ProcessManager {
     this.#output.add(stream, text);
   }
 
+  /** The lines to quote in an error message. */
+  lastOutput(): readonly string[] {
+    return this.#output.exitWith(0).output;
+  }
+
   /** Ends the host's first startup. If it is listening, later exits count as crashes rather than failed starts. */
   markReady(isListening: boolean): void {
     this.#wasReady = true;
