@@ -1,4 +1,4 @@
-// The example of docs/tutorials/replicated-service.md, as a user's project. docs-run.long.test.ts checks its output.
+// The example of docs/tutorials/replicated-service.md, as a user's project. docs-run.test.ts checks its output.
 import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';

@@ -9,6 +9,7 @@ import { kindsIn } from '../../src/search/shrink/faults.ts';
 import { hasRealPostgres } from '../../src/services/stores/postgres/server.ts';
 import { excerptPattern, withDiffOf } from '../helpers/docs-pages.ts';
 import { runBuiltCli } from '../helpers/run-built-cli.ts';
+import { IS_FULL } from '../helpers/scale.ts';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';
 
 const ROOT = fileURLToPath(new URL('../../', import.meta.url));
@@ -151,7 +152,7 @@ test('the tutorial on services leads from `init` to the double charge and its fi
   await expectCommandsPass(fix! + /^reproduce: (.*)/m.exec(failure!)![1]!, cwd);
 });
 
-test('the tutorial on replicas leads to the lost update, and its fix holds in the whole search', async () => {
+test('the tutorial on replicas leads to the lost update, and to its fix', async () => {
   const text = read('docs/tutorials/replicated-service');
   const cwd = projectOf('');
   for (const name of /&& npm install (.*)/.exec(text)![1]!.split(' '))
@@ -162,5 +163,6 @@ test('the tutorial on replicas leads to the lost update, and its fix holds in th
   await expectShownOutput(failing!, cwd);
   const server = join(cwd, 'server.js');
   writeFileSync(server, withDiffOf(text, readFileSync(server, 'utf8')));
-  await expectShownOutput(fixed!, cwd);
+  // The last command is a whole search, which takes minutes.
+  await expectShownOutput(IS_FULL ? fixed! : fixed!.slice(0, fixed!.lastIndexOf('```console')), cwd);
 });
