@@ -58,13 +58,28 @@ const BEFORE_SILENCE: Lasting = {
 };
 const LONG: Lasting = { outages: ['isolated-server', 'crashed-server', 'halves', 'isolated-region', 'paused-server'] };
 
+const LONE_SERVER: Lasting = { outages: ['isolated-server'] };
+
 export const ENDINGS: readonly Modifier[] = [
+  {
+    name: 'lone-server',
+    description: 'one server is cut off for longer than a failover takes, which tests both sides of a CP claim',
+    worksWithoutFaults: true,
+    supports: inSimulation,
+    // A search of slow programs has only ten runs. At this share, any seven seeds in a row have one of these.
+    percent: (field) => (isRealCp(field) ? 20 : 0),
+    wrap: (inner) => (random, preset, field) =>
+      withOutage(inner, random, preset, LONE_SERVER, field, healAfter(PRELUDE, field)),
+  },
   {
     name: 'lasting',
     description: 'one fault lasts for longer than a failover takes, and the system is checked during it',
     worksWithoutFaults: true,
     supports: inSimulation,
-    percent: ({ availability }) => (availability === undefined ? 3 : 23),
+    percent(field) {
+      if (field.availability === undefined) return 3;
+      return isRealCp(field) ? 10 : 23;
+    },
     wrap: (inner) => (random, preset, field) => {
       const own = random.stream('ending');
       if (random.stream('lone restart').percent(loneRestartPercent(preset, field)))
@@ -111,6 +126,10 @@ export const ENDINGS: readonly Modifier[] = [
     wrap: (inner) => (random, preset, field) => withSilence(inner, random, preset, field),
   },
 ];
+
+function isRealCp({ followsFaultModel, availability, failoverMicros }: FaultField): boolean {
+  return followsFaultModel !== true && availability !== undefined && failoverMicros !== undefined;
+}
 
 /** A server that must answer without a quorum has the most to get wrong when it starts alone. */
 function loneRestartPercent(preset: Preset, field: FaultField): number {
