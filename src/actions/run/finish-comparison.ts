@@ -59,8 +59,7 @@ function formatComparison(
 }
 
 /** What a design breaks, with one example. */
-function describeViolations({ label, score, failures }: ComparedDesign, pages: string): readonly string[] {
-  const violated = score.guarantees.filter(({ verdict }) => verdict === 'violated');
+function describeViolations({ label, violated, failures }: ComparedDesign, pages: string): readonly string[] {
   const shown = failures.find(({ shrunk, headline }) => shrunk && headline) ?? failures[0];
   if (shown === undefined) return [];
   const counts = violated.map(({ name, runs }) => `${name} in ${countOf(runs.violated, 'run')}`);

@@ -4,7 +4,7 @@ import { priceOfChoice, timesPaid } from '../../checkers/core/claims/prices.ts';
 import { scoreRuns } from '../../checkers/core/claims/scorecard.ts';
 import type { Catalog } from '../../definition/catalog.ts';
 import { systemNamed } from '../../definition/systems/look-up.ts';
-import { MIN_SAMPLE } from '../../report/html/overview/share.tsx';
+import { MIN_SAMPLE } from '../../report/measures.ts';
 import type { Terminal } from '../../report/terminal.ts';
 import { SHARED_SEEDS } from '../../search/campaign/campaign.ts';
 import { composeHead } from '../../search/campaign/compose-head.ts';

@@ -1,7 +1,6 @@
 // `--set`: which designs to run, and under which faults.
 import type { Catalog } from '../../definition/catalog.ts';
-import type { Settings } from '../../definition/plan.ts';
-import { parseSettingValue, withSettings } from '../../definition/systems/designs.ts';
+import { type GivenValue, parseSettingValue, withSettings } from '../../definition/systems/designs.ts';
 import { systemNamed, variantNamed } from '../../definition/systems/look-up.ts';
 import { DEFAULT_SEARCH } from '../../nemesis/preset.ts';
 import { underLongPartition } from '../../search/campaign/long-partition.ts';
@@ -27,15 +26,17 @@ export function applyDesigns(catalog: Catalog, chosen: readonly Setting[], flags
   const first = chosen[0]!;
   const system = systemNamed(catalog.systems, first.system);
 
-  let designs = [{ settings: {} as Settings, variant: first.variant }];
+  let designs = [{ settings: {} as Record<string, GivenValue>, variant: first.variant }];
   const given = new Set(flags.variant === undefined ? [] : ['variant']);
   for (const { name, values } of set) {
     if (given.has(name)) throw new UsageError(`${name} is given twice; list its values once, as in --set ${name}=A,B.`);
     given.add(name);
+    const another = values.find((text) => text.includes('='));
+    if (another !== undefined) throw new UsageError(`each setting needs a --set of its own, as in --set ${another}.`);
     designs = designs.flatMap((design) =>
       values.map((text) => {
         if (name === 'variant') return { ...design, variant: text === 'none' ? null : variantNamed(system, text).name };
-        return { ...design, settings: { ...design.settings, [name]: parseSettingValue(name, text) } };
+        return { ...design, settings: { ...design.settings, [name]: parseSettingValue(text) } };
       }),
     );
   }

@@ -18,6 +18,9 @@ export interface SettingFacts {
   readonly covered: SettingRanges[string] | undefined;
 }
 
+/** The value of a setting, or text that is none. */
+export type GivenValue = Settings[string] | string;
+
 /** Thrown for a value that a setting can't have. */
 export class SettingError extends UsageError {}
 
@@ -51,7 +54,7 @@ function settableMechanisms(system: System): Settings {
  *
  * @throws UnknownNameError for an unknown setting; SettingError for a value that makes no sense
  */
-export function withSettings(system: System, settings: Settings): System {
+export function withSettings(system: System, settings: Readonly<Record<string, GivenValue>>): System {
   if (Object.keys(settings).length === 0) return system;
   const { base, settings: earlier } = parseSystemName(system.name);
   const known = listSettings(system);
@@ -60,7 +63,8 @@ export function withSettings(system: System, settings: Settings): System {
     const names = known.map((one) => one.name);
     if (facts === undefined) throw new UnknownNameError(`${base} setting`, name, names);
     const expected = whyInvalid(facts, value);
-    if (expected !== undefined) throw new SettingError(`setting ${name} of ${base} must be ${expected}, not ${value}.`);
+    const given = typeof value === 'string' ? `"${value}"` : value;
+    if (expected !== undefined) throw new SettingError(`setting ${name} of ${base} must be ${expected}, not ${given}.`);
     if ((earlier[name] ?? value) !== value)
       throw new SettingError(`setting ${name} of ${base} is given twice, as ${earlier[name]} and as ${value}.`);
   }
@@ -68,7 +72,7 @@ export function withSettings(system: System, settings: Settings): System {
   return { ...system, name: [base, ...assignments.sort()].join('@') };
 }
 
-function whyInvalid({ type, covered }: SettingFacts, value: Settings[string]): string | undefined {
+function whyInvalid({ type, covered }: SettingFacts, value: GivenValue): string | undefined {
   if (type === 'boolean') return typeof value === 'boolean' ? undefined : 'true or false';
   if (typeof covered !== 'object')
     return Math.abs(Number(value)) <= Number.MAX_SAFE_INTEGER && typeof value === 'number' ? undefined : 'a number';
@@ -111,14 +115,13 @@ export function parseSystemName(name: string): SystemName {
   const [base = '', ...assignments] = design.split('@');
   const settings = assignments.map((assignment) => {
     const [setting = '', value = ''] = assignment.split('=');
-    return [setting, parseSettingValue(setting, value)] as const;
+    return [setting, parseSettingValue(value) as Settings[string]] as const;
   });
   return { base, settings: Object.fromEntries(settings), design, price };
 }
 
-/** @throws SettingError unless the text is a decimal number, `true` or `false` */
-export function parseSettingValue(name: string, text: string): Settings[string] {
+/** Text that is no decimal number, `true` or `false` stays text, so that `withSettings` can say what is expected. */
+export function parseSettingValue(text: string): GivenValue {
   if (text === 'true' || text === 'false') return text === 'true';
-  if (/^-?\d[\d_]*(\.\d+)?(e-?\d+)?$/.test(text)) return Number(text.replaceAll('_', ''));
-  throw new SettingError(`setting ${name} must be a number, true or false, not "${text}".`);
+  return /^-?\d[\d_]*(\.\d+)?(e-?\d+)?$/.test(text) ? Number(text.replaceAll('_', '')) : text;
 }

@@ -1,8 +1,8 @@
 import type { VNode } from 'preact';
 import type { SampledShare } from '../../../checkers/core/claims/claim-result.ts';
-import { countLatencies, type Latencies, percentileOf } from '../../../checkers/core/claims/latencies.ts';
+import { countLatencies, type Latencies } from '../../../checkers/core/claims/latencies.ts';
 import { countText, durationText, words } from '../../../history/text/plain-text.ts';
-import { readShare } from '../../compare-designs.ts';
+import { readLatency, readShare, SIDE_SHARES } from '../../measures.ts';
 import { ScrollTable, Section, TableHead, VerdictMark } from '../document.tsx';
 import { BarChart } from './bar-chart.tsx';
 import { ShareBar, ShareText } from './share.tsx';
@@ -20,13 +20,11 @@ const NO_DATA = <span class="quiet">no data</span>;
 const MIN_FOR_P99 = 100;
 
 const COLUMNS: readonly Column[] = [
-  { title: 'minority: writes answered', needsPartition: true, cell: ({ writes }) => <ShareBar share={writes} /> },
-  { title: 'minority: reads answered', needsPartition: true, cell: ({ reads }) => <ShareBar share={reads} /> },
-  {
-    title: 'majority: answered',
+  ...SIDE_SHARES.map(({ title, shareOf }): Column => ({
+    title,
     needsPartition: true,
-    cell: ({ total: { majority } }) => (majority === undefined ? NO_DATA : <ShareBar share={majority} />),
-  },
+    cell: ({ total }) => <ShareBar share={shareOf(total)} />,
+  })),
   { title: 'latency when healthy', needsPartition: false, cell: ({ total }) => latencyText(total.healthyLatencies) },
   { title: 'latency in a partition', needsPartition: true, cell: ({ total }) => latencyText(total.partitionLatencies) },
   {
@@ -94,7 +92,7 @@ export function CostSection({ costs }: { readonly costs: readonly SystemCost[] }
         An expected rejection, such as a failed precondition, counts as an answer. Latency is the median time to an
         answer, to within about 10 %. A cluster is healthy while no server or link is down or impaired.
         {hasSplit &&
-          ' A request is in the minority if its side of a partition lacks a majority of the voters from start to end, and in the majority if its side has one. ' +
+          ' A request is cut off if its side of a partition lacks a majority of the voters from start to end, and in the majority if its side has one. ' +
             'These numbers include failovers, and other faults that coincide with a partition. ' +
             'Anomalies are documented trade-offs, counted in the runs that cut off a client. ' +
             'Recovery is the time from the end of the partition until a cut-off client is served again, including any delay from later faults.'}
@@ -115,7 +113,7 @@ function hasPartitions(costs: readonly SystemCost[]): boolean {
 function latencyText(latencies: Latencies = {}): VNode {
   const count = countLatencies(latencies);
   if (count === 0) return NO_DATA;
-  const at = (percent: number): string => durationText(Number(percentileOf(latencies, percent)!.toPrecision(2)));
+  const at = (percent: number): string => readLatency(latencies, percent)!.text;
   return (
     <span class="measure">
       {at(50)} <span class="quiet">{count < MIN_FOR_P99 ? `n = ${count}` : `p99 ${at(99)}`}</span>

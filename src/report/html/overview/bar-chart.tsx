@@ -1,5 +1,5 @@
 import type { VNode } from 'preact';
-import type { MeasuredValue } from '../../compare-designs.ts';
+import type { MeasuredValue } from '../../measures.ts';
 
 interface BarChartProps {
   readonly title: string;

@@ -8,7 +8,7 @@ import { countOf, listText } from '../../../history/text/plain-text.ts';
 import { Section, TableHead, VerdictMark } from '../document.tsx';
 import { correctRow, type ReportView, scoreOf, withOpenFailures } from '../report-view.ts';
 import { heldText } from './guarantees.tsx';
-import { MIN_SAMPLE } from './share.tsx';
+import { MIN_SAMPLE } from '../../measures.ts';
 
 interface Row extends ChoiceResult {
   readonly name: string;

@@ -3,6 +3,8 @@ import { scoreRuns } from '../../../checkers/core/claims/scorecard.ts';
 import type { VerdictKind } from '../../../checkers/core/verdict.ts';
 import { countOf, countText, partOf, words } from '../../../history/text/plain-text.ts';
 import type { RunResult } from '../../../search/plans/run-result.ts';
+import { faultsName } from '../../../search/plans/setting.ts';
+import { alignRuns } from '../../align-runs.ts';
 import { ScrollTable, Section, TableHead, VerdictMark } from '../document.tsx';
 import type { OtherRuns } from '../report-view.ts';
 
@@ -106,9 +108,8 @@ interface Comparison {
  * different seeds.
  */
 export function compareRuns(here: readonly RunResult[], there: readonly RunResult[]): Comparison {
-  const own = Map.groupBy(here, settingOf);
-  const other = Map.groupBy(there, settingOf);
-  const common = [...own.keys()].filter((setting) => other.has(setting));
+  const { common, groups } = alignRuns([here, there], settingOf);
+  const [own, other] = [groups[0]!, groups[1]!];
   return {
     common: common.length,
     onlyHere: [...own.keys()].filter((setting) => !other.has(setting)),
@@ -136,6 +137,7 @@ function verdictsOf(results: readonly RunResult[]): ReadonlyMap<string, SettingV
   );
 }
 
-function settingOf({ system, variant, preset, outsideFaultModel }: RunResult): string {
-  return `${system}${variant === null ? '' : ` / ${variant}`}, ${outsideFaultModel === null ? preset : `outside the fault model: ${outsideFaultModel}`}`;
+function settingOf(run: RunResult): string {
+  const subject = run.variant === null ? run.system : `${run.system} / ${run.variant}`;
+  return `${subject}, ${run.outsideFaultModel === null ? '' : 'outside the fault model: '}${faultsName(run)}`;
 }

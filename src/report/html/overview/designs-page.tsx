@@ -5,6 +5,7 @@ import { ScrollTable, Section, TableHead, VerdictMark } from '../document.tsx';
 import { documentText } from '../page-html.ts';
 import { casePageName } from '../page-names.ts';
 import { BarChart } from './bar-chart.tsx';
+import { MeasureText } from './share.tsx';
 
 /** The page that compares designs, as HTML. It belongs in the folder that has the pages of their failures. */
 export function designsPage({ system, method, designs, measures, notes }: DesignComparison): string {
@@ -28,9 +29,7 @@ export function designsPage({ system, method, designs, measures, notes }: Design
               <th scope="row">{design.label}</th>
               {measures.map(({ title: label, readings }) => (
                 <td key={label} data-label={label}>
-                  <span class="measure">
-                    {readings[row]?.text ?? 'no data'} <span class="quiet">{readings[row]?.sample}</span>
-                  </span>
+                  <MeasureText reading={readings[row]} />
                 </td>
               ))}
               <td data-label="verdict">
@@ -56,8 +55,7 @@ export function designsPage({ system, method, designs, measures, notes }: Design
   );
 }
 
-function DesignVerdict({ score, failures }: ComparedDesign): VNode {
-  const violated = score.guarantees.filter(({ verdict }) => verdict === 'violated');
+function DesignVerdict({ score, violated, failures }: ComparedDesign): VNode {
   return (
     <span class="measure">
       <VerdictMark verdict={score.verdict} />

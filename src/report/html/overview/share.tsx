@@ -1,23 +1,19 @@
 import type { VNode } from 'preact';
-import { rateText, type SampledShare, type TradeoffMeasure } from '../../../checkers/core/claims/claim-result.ts';
-import { countText, shareText } from '../../../history/text/plain-text.ts';
+import type { SampledShare, TradeoffMeasure } from '../../../checkers/core/claims/claim-result.ts';
+import { type MeasuredValue, MIN_SAMPLE, readShare } from '../../measures.ts';
 
-/** With fewer observations than this, no percentage is shown, since it would suggest false precision. */
-export const MIN_SAMPLE = 30;
-
-/** A share or a rate with its sample size, such as `17.3 %` over `214 of 1,236`. A small sample has only the counts. */
-export function ShareText({ share }: { readonly share: SampledShare | TradeoffMeasure }): VNode {
-  const { observed, of } = share;
-  if (of === 0) return <span class="quiet">no data</span>;
-  const rate = 'name' in share ? rateText(share) : undefined;
-  const counts = `${countText(observed)} of ${countText(of)}`;
-  if (rate === undefined && of < MIN_SAMPLE) return <span class="measure">{counts}</span>;
+/** A value with its sample size, such as `17.3 %` over `214 of 1,236`. */
+export function MeasureText({ reading }: { readonly reading: MeasuredValue | undefined }): VNode {
+  if (reading === undefined) return <span class="quiet">no data</span>;
   return (
     <span class="measure">
-      {rate ?? shareText(observed, of)}{' '}
-      <span class="quiet">{rate === undefined ? counts : `n = ${countText(of)}`}</span>
+      {reading.text} {reading.sample !== undefined && <span class="quiet">{reading.sample}</span>}
     </span>
   );
+}
+
+export function ShareText({ share }: { readonly share: SampledShare | TradeoffMeasure }): VNode {
+  return <MeasureText reading={readShare(share)} />;
 }
 
 /** Like `ShareText`, with a bar. */

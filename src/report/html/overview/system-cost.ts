@@ -13,9 +13,8 @@ export interface SystemCost {
   readonly cap: CapChoice | undefined;
   /** Totals of all runs with faults. */
   readonly total: AvailabilityCost;
-  /** Answered requests of clients that were cut off from the majority. */
+  /** Answered writes of clients that were cut off from the majority. */
   readonly writes: SampledShare;
-  readonly reads: SampledShare;
   /**
    * The most frequent documented anomaly, as a share of answered requests in runs that cut off a client. Kinds are not
    * summed, since one read can count as several. `name` is undefined if no anomaly was observed.
@@ -41,7 +40,7 @@ export function costsOf(view: ReportView): readonly SystemCost[] {
       .toSorted((a, b) => b.observed - a.observed);
     const anomaly = { name: worst?.name, observed: worst?.observed ?? 0, of: split.availabilityCost.answered };
     const isViolated = scoreOf(view, name).verdict === 'violated';
-    return [{ name, cap: claim?.cap, total, ...minorityShares(total), anomaly, isViolated }];
+    return [{ name, cap: claim?.cap, total, writes: minorityShares(total).writes, anomaly, isViolated }];
   });
   return costs.toSorted((a, b) => Number(a.cap === 'AP') - Number(b.cap === 'AP'));
 }

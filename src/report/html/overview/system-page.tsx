@@ -7,6 +7,7 @@ import { canonicalText } from '../../../history/canonical.ts';
 import { countOf, countText, durationText, listText, words } from '../../../history/text/plain-text.ts';
 import { countMarks } from '../../../search/campaign/mark-counts.ts';
 import type { RunResult } from '../../../search/plans/run-result.ts';
+import { MIN_SAMPLE } from '../../measures.ts';
 import { type CaseView, caseViewOf } from '../case/case-view.ts';
 import { CapMark, OtherCodeMark, ScrollTable, Section, TableHead, VerdictMark } from '../document.tsx';
 import { Exaggerations, exaggerationsOf } from '../exaggerations.tsx';
@@ -19,7 +20,7 @@ import { ChoiceSection } from './choices.tsx';
 import { expectedOutsideFault, ExpectedTable, expectedVariants } from './expected-table.tsx';
 import { FailureList } from './failures.tsx';
 import { Guarantees } from './guarantees.tsx';
-import { MIN_SAMPLE, ShareText } from './share.tsx';
+import { ShareText } from './share.tsx';
 import { costsOf } from './system-cost.ts';
 
 /** Changes whenever the verdicts on a system's page do. The page contains it, to show whether it is current. */

@@ -20,6 +20,7 @@ describe('a comparison of write quorums', () => {
     expect(compared.code).toBe(1);
     expect(compared.out).toContain('the same workloads and faults in 10 runs (long-partition and everything)');
     expect(compared.out).toMatch(/^writeQuorum=1 [^↑↓]* violated\nwriteQuorum=3 .* ms ↑ .* holds$/m);
+    expect(compared.out).toContain('The claim covers writeQuorum from 2 to 9, not 1.');
     expect(compared.out).toMatch(/writeQuorum=1 violated second-copy in \d+ runs:\n.*loss of one disk would lose it/);
   });
 
@@ -47,10 +48,12 @@ describe('a comparison of write quorums', () => {
   });
 });
 
-test('a variant can be a row', async () => {
+test('a variant can be a row, and six runs are said to be too few for arrows', async () => {
   const flags = ['--set', 'variant=none,strict-quorum', '--seeds', '1..3', '--no-shrink', '--workers', '1'];
   const { out } = await runCliHere('run', 'dynamo', ...flags, '--out', temporaryFolder());
   expect(out).toMatch(/^variant=none +100 % .*holds\nvariant=strict-quorum +\d\d?(\.\d)? % .*violated$/m);
+  expect(out).toContain('Any difference may be chance');
+  expect(out).not.toMatch(/[↑↓]/);
 });
 
 test('the settings of a scenario make a design, so that weak ones run', async () => {
@@ -70,7 +73,9 @@ test('the settings of a scenario make a design, so that weak ones run', async ()
 
 test.each([
   [['run', 'dynamo', '--set', 'writeQuorum'], 'expects NAME=VALUE or NAME=A,B,C'],
-  [['run', 'dynamo', '--set', 'writeQuorum=1,'], 'must be a number, true or false, not ""'],
+  [['run', 'dynamo', '--set', 'writeQuorum=1,'], 'must be an integer of at least 1, not ""'],
+  [['run', 'kafka', '--set', 'acksAll=yes'], 'must be true or false, not "yes"'],
+  [['run', 'dynamo', '--set', 'readQuorum=1,writeQuorum=3'], 'a --set of its own, as in --set writeQuorum=3'],
   [['run', 'dynamo', '--set', 'writeQuorum=2,4'], 'a quorum of 4 exceeds'],
   [['run', 'dynamo', '--set', 'writeQuorum=1', '--set', 'writeQuorum=2'], 'writeQuorum is given twice'],
   [['run', 'dynamo', '--set', 'variant=none,strict'], 'unknown dynamo variant "strict"'],

@@ -45,6 +45,12 @@ test('settings that only one side ran are listed separately, not as differences'
   expect(differences).toEqual([]);
 });
 
+test('the runs of a scenario are not compared with runs without faults', () => {
+  const scenario = { format: 'capcheck-scenario/1', name: 'long-partition', description: '', steps: [] } as const;
+  const compared = compareRuns([violating({ preset: 'none', scenario })], [sampleResult({ preset: 'none' })]);
+  expect(compared).toMatchObject({ onlyHere: ['spanner, long-partition'], differences: [] });
+});
+
 test('a guarantee that only one of them checked is a difference', () => {
   const [found] = compareRuns([violating({})], [sampleResult()]).differences.filter(
     ({ guarantee }) => guarantee === 'no-lost-commit',
