@@ -52,7 +52,7 @@ export function diagnose<Failure extends FailureCase & CheckedRun>(
   const comparison = explained ?? (variant === null ? null : compareCode(system, run.plan, signature.guarantee));
   const needs = failure.shrunk?.end === 'minimal' ? findNeeds(system, failure, view) : [];
   const diagnosed = { ...failure, diagnosis: { changes, comparison, needs } };
-  const sequence = chooseSteps(view, (labels) =>
+  const sequence = chooseSteps({ ...view, failure: diagnosed }, (labels) =>
     failure.shrunk === undefined ? [] : neededMessages(system, run, signature, labels),
   );
   const isWatched = sequence !== undefined && run.plan.operations.length <= MAX_WATCHED_OPERATIONS;

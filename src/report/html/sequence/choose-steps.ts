@@ -1,3 +1,4 @@
+import { REFUSAL_PRICE } from '../../../checkers/core/claims/prices.ts';
 import type { Invocation } from '../../../history/history.ts';
 import type { Operation } from '../../../history/operation.generated.ts';
 import { clipped } from '../../../history/text/plain-text.ts';
@@ -52,6 +53,7 @@ export function chooseSteps(
     where: way.where,
     outages: outagesOf(view),
     names: violationNames(view),
+    stamps: stampsOfVariant(view),
     units: view.isSimulated ? view.wording.notation.units : undefined,
     isTimed: view.isTimed,
   };
@@ -107,7 +109,9 @@ export function chooseSteps(
       };
     });
   const onWay = new Set(certain.flatMap(({ step }) => nodesIn(step)));
-  const candidates = rankSteps(view, recorded, operations, needed)
+  // The success before a refusal only shows that the system was running.
+  const followed = view.witness?.guarantee === REFUSAL_PRICE.name ? main.slice(-1) : operations;
+  const candidates = rankSteps(view, recorded, followed, needed)
     .filter(
       (group) =>
         way.steps.length === 0 ||
@@ -132,6 +136,13 @@ export function chooseSteps(
       chosen,
     ),
   );
+}
+
+/** The declared timestamps that the changed code reads, as it does to let the last writer win. */
+function stampsOfVariant({ failure, wording }: CaseView): readonly string[] {
+  const code = (failure?.diagnosis?.changes ?? []).flatMap(({ own }) => (typeof own === 'string' ? [] : own.lines));
+  const fields = new Set(code.join('\n').match(/(?<=\.)\w+\b(?!\()/g));
+  return [...fields].filter((field) => wording.notation.units?.[field] === 'timestamp');
 }
 
 /** A huge message, such as a snapshot, keeps only the beginning of its content. */

@@ -177,6 +177,7 @@ export function faultStep(view: CaseView, fault: FaultInterval, nodes: ReadonlyS
   const letter = view.citations.of(fault.start)?.letter;
   const remarks = [
     isLong && 'Other links are cut too.',
+    cutsOf(fault).length > 0 && clientSides(view, nodes),
     toNanos > fromNanos && (stop === undefined ? 'It never ends.' : `Until ${momentText(view, toNanos)}.`),
     view.needed === undefined && !isNeeded(view, fault) && !isCited(view, fault) && 'It may not matter.',
   ];
@@ -189,6 +190,15 @@ export function faultStep(view: CaseView, fault: FaultInterval, nodes: ReadonlyS
     operation: -1,
     link: { text: `${letter === undefined ? '' : `${letter} `}Fault ${number}`, href: `#fault-${number}` },
   };
+}
+
+/** Such as `c1 is with n1 and c4 with n3.` Only a CAP choice ties each client to the side of one server. */
+function clientSides({ system, topology }: CaseView, nodes: ReadonlySet<string>): string {
+  if (system?.claim.cap === undefined) return '';
+  const sides = (topology?.clients ?? [])
+    .filter(({ name }) => nodes.has(name))
+    .map(({ name, home }, i) => `${name} ${i === 0 ? 'is ' : ''}with ${home}`);
+  return sides.length === 0 ? '' : `${listText(sides)}.`;
 }
 
 /** For each node, those from which it hears nothing. */
@@ -212,14 +222,13 @@ export function outagesOf({ faults, history, endNanos }: CaseView): readonly Dow
     .flatMap(({ links, fromNanos, untilNanos }) => {
       const isLinked = (a: number, b: number): boolean =>
         links[a * servers.length + b] === 1 && links[b * servers.length + a] === 1;
-      return servers
-        .filter((_, a) => 2 * servers.filter((__, b) => isLinked(a, b)).length <= servers.length)
-        .map(({ name: node }): Downtime => ({
-          node,
-          state: 'cut off',
-          fromNanos,
-          toNanos: Math.min(untilNanos, endNanos + 1),
-        }));
+      const outnumbered = servers.filter(
+        (_, a) => 2 * servers.filter((__, b) => isLinked(a, b)).length <= servers.length,
+      );
+      // If no side has a majority, the mark would be on every server, and say nothing.
+      if (outnumbered.length === servers.length) return [];
+      const toNanos = Math.min(untilNanos, endNanos + 1);
+      return outnumbered.map(({ name: node }): Downtime => ({ node, state: 'cut off', fromNanos, toNanos }));
     });
   return [...stopped, ...isolated];
 }

@@ -22,12 +22,14 @@ const ERA = /^(?:term|ballot|round|epoch|view)$/;
 /** Fields that hold the data of a store, as opposed to that of its protocol. */
 const DATA = /^(?:key|(?:.+-)?value|)$/;
 
-type Context = Pick<StepSequence, 'names' | 'units'>;
+type Context = Pick<StepSequence, 'names' | 'stamps' | 'units'>;
 
 interface Value {
   readonly text: string;
   readonly score: number;
   readonly isTag?: boolean;
+  /** Whether it is one of the `stamps`. */
+  readonly isStamp?: boolean;
 }
 
 /** The text of a step, with the few values of its content that are most likely to matter. */
@@ -51,6 +53,8 @@ export function stepLabel({ type, text, json, wholeText, replyTo }: RunStep, con
     const fits = kept.size < max && [...kept, value.text].join().length <= limits.length;
     if ((fits && value.score >= MIN_SCORE) || kept.size === 0) kept.add(value.text);
   }
+  const stamp = ranked.find(({ isStamp }) => isStamp);
+  if (stamp !== undefined) kept.add(stamp.text);
   const inOrder = [...new Set(values.map((value) => value.text))].filter((one) => kept.has(one));
   return [text, inOrder.join(', ')].filter(Boolean).join(type === 'message' ? ' ' : ': ');
 }
@@ -109,8 +113,11 @@ function valuesIn(value: unknown, field: string, depth: number, context: Context
     return [{ text: value ? adjective : `not ${adjective}`, score: score + (value ? 0 : 0.02) }];
   }
   const stamp = typeof value === 'number' && context.units?.[field] === 'timestamp' ? stampText(value) : undefined;
-  if (stamp !== undefined || (isClockReading(value) && !isName))
-    return [{ text: `${name} ${stamp ?? whole}`.trim(), score: isName ? 3 : 0.05 }];
+  if (stamp !== undefined) {
+    const isStamp = context.stamps?.includes(field) === true;
+    return [{ text: `${name.replace(/ micros$/, '')} ${stamp}`.trim(), score: isName ? 3 : 0.05, isStamp }];
+  }
+  if (isClockReading(value) && !isName) return [{ text: `${name} ${whole}`.trim(), score: 0.05 }];
   const text = clipped(whole, MAX_VALUE_LENGTH);
   if (TAG.test(field) && typeof value === 'string') return [{ text, score, isTag: true }];
   if (isName && Number.isNaN(Number(value))) return [{ text, score: score + 2 }];

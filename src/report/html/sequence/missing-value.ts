@@ -49,8 +49,10 @@ export function wayOf(view: CaseView, traced: readonly TracedStep[]): Way {
     (one) => one !== undefined && one !== target.server,
   );
   if (source === undefined) {
-    const files = fileOperations(traced, target.server, write.invoke.time, write.completion?.time ?? Infinity);
-    return onDisk.steps.length > 0 ? onDisk : { steps: files.slice(0, MAX.fileOperations) };
+    if (onDisk.steps.length > 0) return onDisk;
+    // What overwrites a value comes last, and often after its acknowledgement.
+    const files = fileOperations(traced, target.server, write.invoke.time, endOfRace(view, write));
+    return { steps: files.slice(-MAX.fileOperations) };
   }
   // Where a leader, a store or a broker passes values on, the link between these two servers says nothing. The messages
   // of a model are known by their content instead.
@@ -61,6 +63,14 @@ export function wayOf(view: CaseView, traced: readonly TracedStep[]): Way {
   if (view.system?.claim.cap === 'CP' || !isDirect) return onDisk;
   const onLink = overLink(traced, [source, target.server], write.invoke.time, target.invocation.invoke.time);
   return { steps: [...onDisk.steps, ...onLink.steps], where: onDisk.where ?? onLink.where };
+}
+
+/** The time at which a write and all writes that began before its end were over. */
+function endOfRace(view: CaseView, write: Invocation): number {
+  const endOf = ({ completion }: Invocation): number => completion?.time ?? Infinity;
+  return view.history.invocations
+    .filter((one) => accessOf(view, one) === 'write' && one.outcome === 'ok' && one.invoke.time < endOf(write))
+    .reduce((end, one) => Math.max(end, endOf(one)), endOf(write));
 }
 
 function accessOf({ claim }: CaseView, { invoke }: Invocation): string | undefined {
@@ -108,15 +118,20 @@ function overLink(
     .slice(events.findLastIndex(({ connection }) => connection!.change === 'end') + 1)
     .find(({ step }) => step.nanos >= fromNanos);
   const handshake = data.filter(({ step }) => step.nanos >= (reopened?.step.nanos ?? Infinity));
+  const sent = data.filter(({ step }) => step.from === source);
+  // If the target pulls, the value should be in the first reply that it gets.
+  const reply = sent.find(({ step }) => step.replyTo !== undefined);
+  const pull = between.filter((one) => reply !== undefined && (one === reply || one.step.id === reply.step.replyTo));
   const drawn = new Set([
     ...events.slice(-MAX.connectionEvents),
     ...data.slice(0, MAX.sent),
+    ...sent.slice(0, 1),
+    ...pull,
     ...handshake.slice(0, MAX.handshake),
   ]);
-  const sent = data.filter(({ step }) => step.from === source);
   const omitted = sent.filter((one) => !drawn.has(one)).length;
   const nothing = `nothing${sent.length > 0 ? ' more' : ''}${later.length > data.length ? ' except pings and pongs' : ''}`;
-  const amount = omitted > 0 ? countOf(omitted, 'more message') : nothing;
+  const amount = omitted > 0 ? `another ${countOf(omitted, 'message')}` : nothing;
   const text = `sends ${target} ${amount} before the read. ${connectionState(between, pair)}`.trim();
   const place = (handshake[0] ?? sent[0])?.step.source;
   const deed =

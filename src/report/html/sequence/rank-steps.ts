@@ -243,6 +243,11 @@ function actions(all: readonly TracedStep[]): (step: TracedStep) => number {
   const effects = Map.groupBy(all, ({ step }) => step.trigger);
   const replies = Map.groupBy(all, ({ step }) => step.replyTo);
   const alike = Map.groupBy(all, ({ step, content }) => `${step.from} ${content}`);
+  const lossKey = ({ step, content }: TracedStep): string => `${step.from} ${step.operation} ${content}`;
+  const losses = Map.groupBy(
+    all.filter(({ step }) => step.fate === 'lost'),
+    lossKey,
+  );
   const written = new Set(all.flatMap(({ message }) => message?.calls?.flatMap(({ writes }) => writes) ?? []));
   const callers = new Set(all.flatMap(({ step, message }) => (message?.calls ? [`${step.from} ${step.node}`] : [])));
   return (one) => {
@@ -255,7 +260,11 @@ function actions(all: readonly TracedStep[]): (step: TracedStep) => number {
     if (one.kind === 'file') return 1;
     // Another server's copy of a record says less than the original, unless the same server writes it again.
     if (step.type === 'write') return step === first ? 2.2 : step.node === first.node && step === last ? 2.2 : 0.8;
-    if (step.fate === 'lost') return step.sentNanos !== first.sentNanos ? 0.8 : step.replyTo === undefined ? 2.5 : 3.5;
+    if (step.fate === 'lost') {
+      // An operation's request is no repetition if it was redirected by one server, and is now lost on its way to another.
+      const earliest = step.operation < 0 ? first : losses.get(lossKey(one))![0]!.step;
+      return step.sentNanos !== earliest.sentNanos ? 0.8 : step.replyTo === undefined ? 2.5 : 3.5;
+    }
     const unusual = step.fate === undefined ? 0 : 1;
     if (step.replyTo !== undefined) return unusual * 2;
     const [call] = message?.calls ?? [];

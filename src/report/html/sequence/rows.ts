@@ -118,7 +118,9 @@ function withAnswer({ steps, label, answer }: DiagramRow, replies: DiagramRow): 
 function repeated(first: DiagramRow, second: DiagramRow): DiagramRow | undefined {
   const identityOf = ({ steps, label, answer }: DiagramRow): string => {
     const links = new Set(
-      steps.map((step) => [step.type, step.from, step.node, step.operation, step.link?.text].join()),
+      steps.map((step) =>
+        [step.type, step.from, step.node, step.replyTo === undefined, step.operation, step.link?.text].join(),
+      ),
     );
     return `${label.replace(/ \(again\)$|again, /, '')} ${answer} ${[...links].sort().join()}`;
   };

@@ -70,6 +70,8 @@ export interface StepSequence {
   readonly outages: readonly Downtime[];
   /** The keys, ids and values of the violation. Labels prefer them. */
   readonly names: readonly string[];
+  /** The fields of timestamps that a variant's code reads. Labels always have them. */
+  readonly stamps?: readonly string[];
   /** The units that the system declares for its fields, if its clocks are simulated. */
   readonly units?: Units | undefined;
   readonly isTimed: boolean;

@@ -109,7 +109,7 @@ test('the diagram has the needed faults and the cited operations in time order',
   const story = stepsOf(page).join();
   expect(story.match(/Fault \d(?=[^,]*may not matter)/g)).toEqual(['Fault 1']);
   const reported = [
-    'Fault 2 Partition (halves): n1 and n2 on one side, n3, n4 and n5 on the other. Until 4.300 s.,',
+    'Fault 2 Partition (halves): n1 and n2 on one side, n3, n4 and n5 on the other. c1 is with n1, c3 with n3 and c4 with n4. Until 4.300 s.,',
     'A c3: write of 17 to key 3 succeeded after 22 ms',
     'Fault 3 On n5 the clock is set 350 µs back.',
     'B c4: write of 41 to key 3 succeeded',

@@ -357,3 +357,31 @@ test("the first screen links to a variant's code, and the rows that ran it name 
   const marks = everyMatch(html, /class="code"> *\[(n\d) runs ProducerStates\.evaluate\]/g);
   expect(new Set(marks).size).toBe(2);
 });
+
+const storedPage = (name: string): string => {
+  const { plan } = readCase(fileURLToPath(packageFile(`histories/${name}.case.json`)));
+  return pageOf(systemNamed(plan.system), plan);
+};
+
+test("the rows have the timestamps that a variant's code compares, and no others", () => {
+  const stampsIn = (name: string) => new Set(everyMatch(stepsOf(storedPage(name)).join(), /written ([\d.]+) s/g));
+  expect(stampsIn('dynamo/last-writer-wins').size).toBe(2);
+  expect(stampsIn('dynamo/no-anti-entropy').size).toBe(0);
+});
+
+describe('the page of a price', () => {
+  test.each(['kafka', 'inventory'])("%s has the client's side, and the loss after a redirection", (name) => {
+    const steps = stepsOf(storedPage(`prices/${name}`));
+    const fault = steps.findIndex((step) => /Partition.* c\d is with \S+\. Until/.test(step));
+    // The earlier request, its folded messages and its answer.
+    expect(fault).toBeGreaterThan(0);
+    expect(fault).toBeLessThanOrEqual(3);
+    expect(steps.slice(fault).join('\n')).toMatch(/(new-producer-id|acquire-lock).*lost\)/);
+  });
+
+  test('marks servers as cut off only if others have a majority', () => {
+    const panelsOf = (name: string) => between(storedPage(`prices/${name}`), '<div class="panels">', '</div>');
+    expect(panelsOf('twitter')).toContain('cut off');
+    expect(panelsOf('dynamodb')).toMatch(/^(?!.*cut off).*west-1/s);
+  });
+});
