@@ -6,6 +6,8 @@ import type { System } from '../../src/definition/systems/system.ts';
 import { underLongPartition } from '../../src/search/campaign/long-partition.ts';
 import type { CaseFile } from '../../src/search/cases/case-file.ts';
 import { findPrice } from '../../src/search/cases/find-price.ts';
+import { shrinkPlan } from '../../src/search/shrink/shrink-plan.ts';
+import { shrunkFrom } from '../../src/search/shrink/shrunk-from.ts';
 import { drawPlan, simulatePlan } from '../../test/helpers/bundled.ts';
 
 const SEEDS = 30;
@@ -30,9 +32,14 @@ export async function findPriceCase(system: System): Promise<CaseFile | undefine
   const [setting] = underLongPartition(system, { ...usual, preset: 'none' });
   for (let seed = 1; seed <= SEEDS; seed++) {
     const results = [{ ...simulatePlan(drawPlan({ ...setting!, seed })).result, operations: usual.operations }];
-    if (!isTypical((await findPrice(priced, results, 0))?.expected)) continue;
-    const found = await findPrice(priced, results, BUDGET);
-    if (found?.shrunk?.end === 'minimal' && isClearPrice(found)) return found;
+    const paid = await findPrice(priced, results);
+    if (paid === undefined || !isTypical(paid.expected)) continue;
+    const { run, expected } = paid;
+    const small = await shrinkPlan(priced, run.plan, { signature: expected, budget: BUDGET, onlyRemoves: true });
+    if (small?.end !== 'minimal') continue;
+    const shrunk = shrunkFrom(run.plan, small, expected);
+    const found = { format: 'capcheck-case/1', plan: small.plan, expected, shrunk } as const;
+    if (isClearPrice(found)) return found;
   }
   return undefined;
 }

@@ -1,21 +1,29 @@
-// The pages and shrunk cases of a service that replicates over WebSockets.
+// The pages and shrunk cases of services that lose a value.
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { Plan } from '../../src/definition/plan.ts';
-import { between, diagramOf, textOf } from '../helpers/report/html.ts';
+import { between, diagramOf, stepsOf, textOf } from '../helpers/report/html.ts';
 import { runBuiltCli } from '../helpers/run-built-cli.ts';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';
 
-const FILE = join(import.meta.dirname, '../fixtures/services/mirror/test.ts');
+const fixture = (name: string) => join(import.meta.dirname, `../fixtures/services/${name}/test.ts`);
+const FILE = fixture('mirror');
 const add = (client: string, value: number) => ({ after: '100ms', operation: { client, f: 'add', value } });
 
-async function run(steps: readonly object[], ...flags: readonly string[]) {
+async function runScenario(file: string, steps: readonly object[], ...flags: readonly string[]) {
   const cwd = temporaryFolder();
   const scenario = { format: 'capcheck-scenario/1', name: 's', description: 's', workload: { operations: 0 }, steps };
   writeFileSync(join(cwd, 's.json'), JSON.stringify(scenario));
-  const argv = ['run', FILE, '--scenario', 's.json', '--seed', '1', '--workers', '1', ...flags];
-  const { code, out, err } = await runBuiltCli(argv, { cwd });
+  const argv = ['run', file, '--scenario', 's.json', '--seed', '1', '--workers', '1', ...flags];
+  return { cwd, ...(await runBuiltCli(argv, { cwd })) };
+}
+
+async function run(steps: readonly object[], ...flags: readonly string[]) {
+  return failureOf(await runScenario(FILE, steps, ...flags));
+}
+
+function failureOf({ cwd, code, out, err }: Awaited<ReturnType<typeof runScenario>>) {
   expect(code, out + err).toBe(1);
   const read = (pattern: RegExp): string => readFileSync(join(cwd, pattern.exec(out)![1]!), 'utf8');
   return { cwd, out, page: read(/^report: (.*)$/m), plan: JSON.parse(read(/replay (\S+\.json)/)).plan as Plan };
@@ -54,4 +62,33 @@ test('a missing sync shrinks to its first occurrence, and the first screen has i
   expect(plan.operations.filter(({ f }) => f === 'add')).toHaveLength(8);
   expect(textOf(between(page, '<p class="where">', '</p>'))).toMatch(/server\.js:21 made the change that n\d lost/);
   expect(textOf(diagramOf(page))).toContain('rename snapshot to log');
+});
+
+test('if a replica pulls, the page has the reply that lacks the value', async () => {
+  // The servers have connected by then, so their exchange is no handshake.
+  const steps = [{ ...add('c1', 41), after: '2500ms' }, add('c2', 42)];
+  const { page } = failureOf(await runScenario(fixture('puller'), steps, '--no-shrink'));
+  const story = stepsOf(page).join('\n');
+  expect(story).toMatch(/n1: sends n2 another \d+ messages/);
+  expect(stepsOf(page)).toContain('n2 to n1: GET /1 → 200 OK []');
+});
+
+test('if two writes race for a file, the page has the one that wins', async () => {
+  const cwd = temporaryFolder();
+  const argv = ['run', fixture('json-file'), '--faults', 'none', '--seed', '1', '--ops', '30', '--workers', '1'];
+  const { page } = failureOf({ cwd, ...(await runBuiltCli(argv, { cwd })) });
+  const lost = /is missing (\d+)/.exec(textOf(between(page, '<p class="witness">', '</p>')))![1]!;
+  const renamed = stepsOf(page).flatMap((step) => /rename (\d+)\.tmp to set\.json/.exec(step)?.[1] ?? []);
+  expect(renamed).toEqual([lost, expect.not.stringMatching(`^${lost}$`)]);
+});
+
+test('the stale read of a service that passes is shrunk, and the console names its page', async () => {
+  const partition = { at: '1s', for: '1500ms', fault: 'partition', target: { servers: ['n2'] } };
+  const read = { after: '100ms', operation: { client: 'c2', f: 'read', value: null } };
+  const steps = [partition, add('c1', 41), add('c1', 42), add('c1', 43), read, read];
+  const { cwd, out } = await runScenario(fixture('puller'), steps, '--out', 'out');
+  const { plan } = JSON.parse(readFileSync(join(cwd, 'out/cases/puller+stale-reads.json'), 'utf8')) as { plan: Plan };
+  expect(plan.operations.filter(({ phase }) => phase === 'chaos').map(({ f }) => f)).toEqual(['add', 'read']);
+  const page = readFileSync(join(cwd, /^the price of its choice: (.*)$/m.exec(out)![1]!), 'utf8');
+  expect(page).toContain('A read missed an acknowledged update; triggered by a partition.');
 });

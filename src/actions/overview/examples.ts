@@ -8,6 +8,7 @@ import type { System } from '../../definition/systems/system.ts';
 import { fileNameOf } from '../../history/text/plain-text.ts';
 import { type FailureCase, isBug } from '../../report/html/report-view.ts';
 import { caseName } from '../../report/reporters/text/reproduce.ts';
+import type { Terminal } from '../../report/terminal.ts';
 import { type CaseFile, caseOf, readCase, writeCase } from '../../search/cases/case-file.ts';
 import { codeVersion } from '../../search/cases/code-version.ts';
 import { findPrice } from '../../search/cases/find-price.ts';
@@ -18,9 +19,11 @@ import { attempt } from '../../support/attempt.ts';
 import { packageFile } from '../../support/package-files.ts';
 import { makeFolderFor } from '../../support/write-atomically.ts';
 import { diagnose } from '../cases/diagnose.ts';
+import type { KeepOptions } from '../run/keep-failures.ts';
+import { ShrinkBudget } from '../run/shrink-budget.ts';
 
-/** A price needs few operations and one fault, so it shrinks quickly. Only models can afford that in a passing search. */
-const PRICE_BUDGET = 100;
+/** A price needs few operations and one fault, so it shrinks quickly. A passing search should not take much longer for it. */
+const PRICE_BUDGET = { fast: 100, medium: 30 };
 
 /** A case from `histories`, by its path without the ending. A user's own system has none. */
 export function shippedCase(system: System, name: string): CaseFile | undefined {
@@ -54,18 +57,27 @@ export async function keepPrice(
   system: System,
   results: readonly SeedResult[],
   directory: string,
-  { shrink, signal }: { readonly shrink: boolean; readonly signal: AbortSignal },
+  { shrink = true, deadline }: KeepOptions,
+  terminal: Terminal,
 ): Promise<FailureCase | undefined> {
   const price = priceOfChoice(system.claim);
-  if (price === undefined || !canRerun(system) || costOf(system) === 'slow') return undefined;
+  const cost = costOf(system);
+  if (price === undefined || !canRerun(system) || cost === 'slow') return undefined;
   const own = results.filter((result) => result.system === system.name && isBug(result));
   if (own.every(({ claimResult }) => timesPaid(price, claimResult) === 0)) return undefined;
   const priced = withPrice(system, price);
   const name = `${fileNameOf(priced.name)}.json`;
   const earlier = attempt(() => readCase([priced], join(directory, 'cases', name)));
-  const budget = shrink && costOf(system) === 'fast' ? PRICE_BUDGET : 0;
-  return (
-    (await keepExample(priced, shippedCase(system, `prices/${system.name}`) ?? earlier, directory, name)) ??
-    keepExample(priced, await findPrice(priced, own, budget, signal), directory, name)
-  );
+  const usable = shrink && earlier?.shrunk === undefined ? undefined : earlier;
+  const known = await keepExample(priced, shippedCase(system, `prices/${system.name}`) ?? usable, directory, name);
+  if (known !== undefined) return known;
+
+  terminal.err(`saving an example of what ${system.name} gives up\n`);
+  const found = await findPrice(priced, own);
+  if (found === undefined) return undefined;
+  const { run, expected } = found;
+  const budget = new ShrinkBudget(priced, terminal, deadline, shrink ? PRICE_BUDGET[cost] : 0);
+  const small = budget.isSpent ? undefined : await budget.shrink(run, expected);
+  const smallest = small === undefined ? { plan: run.plan } : { plan: small.run.plan, shrunk: small.shrunk };
+  return keepExample(priced, { format: 'capcheck-case/1', expected, ...smallest }, directory, name);
 }

@@ -231,17 +231,18 @@ export async function summarize(finished: Finished, terminal: Terminal): Promise
 
 /** Saves an example of what each system gives up, if the user wants a report, and the system has no failure to show. */
 async function keepPrices(
-  { systems, isReportWanted, deadline, shrink = true }: Finished,
+  finished: Finished,
   directory: string,
   scores: readonly SystemScore[],
   results: readonly SeedResult[],
-  { signal }: Terminal,
+  terminal: Terminal,
 ): Promise<readonly FailureCase[]> {
+  const { systems, isReportWanted, deadline } = finished;
   const prices: FailureCase[] = [];
   for (const { system } of scores.filter((one) => isBug(one) && one.cap && one.score.verdict !== 'violated')) {
-    if (isReportWanted !== true || signal.aborted || hasPassed(deadline)) break;
+    if (isReportWanted !== true || terminal.signal.aborted || hasPassed(deadline)) break;
     const { keepPrice } = await import('../overview/examples.ts');
-    const price = await keepPrice(systemNamed(systems, system), results, directory, { shrink, signal });
+    const price = await keepPrice(systemNamed(systems, system), results, directory, finished, terminal);
     if (price !== undefined) prices.push(price);
   }
   return prices;

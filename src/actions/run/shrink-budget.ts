@@ -28,11 +28,16 @@ export class ShrinkBudget {
   #runs: number;
 
   /** @param deadline the command's deadline. Reports matter more, so they get at least half the remaining time. */
-  constructor(system: System, terminal: Terminal, deadline: number = Infinity) {
+  constructor(
+    system: System,
+    terminal: Terminal,
+    deadline: number = Infinity,
+    runs: number = MAX_RUNS[costOf(system)],
+  ) {
     this.#system = system;
     this.#terminal = terminal;
     this.#deadline = (Date.now() + deadline) / 2;
-    this.#runs = MAX_RUNS[costOf(system)];
+    this.#runs = runs;
   }
 
   get isSpent(): boolean {

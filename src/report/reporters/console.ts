@@ -41,7 +41,7 @@ export function reportOnConsole(
   summary: CampaignSummary,
   { isVerbose = false, systems: known = [] }: ReporterOptions = {},
 ): string {
-  const { systems, failures, canary, report } = summary;
+  const { systems, failures, canary, report, prices = [] } = summary;
   const scorecards = systems.map((system) => {
     const definition = known.find(({ name }) => name === system.system);
     const heading = [headingOf(system, summary) + describeChoice(system, definition), ...describeDepth(system)];
@@ -65,6 +65,8 @@ export function reportOnConsole(
     ...(summary.stillFailing ?? []).map(describeStillFailing),
     ...summary.unexpected,
     ...(canary === null ? [] : [describeCanary(canary)]),
+    // The overview links to the prices of several systems.
+    ...(prices.length === 1 ? [`the price of its choice: ${prices[0]!.page}`] : []),
     ...(report === null ? [] : [`overview: ${report}`]),
     ...describeLastRun(summary),
   ];

@@ -22,7 +22,7 @@ export function standingOfChoice(
   if (tradeoff?.givesUp !== undefined)
     return {
       title,
-      text: `${design} answers without waiting for other servers, and so gives up ${tradeoff.givesUp} here.`,
+      text: `${design} answers without making sure that its data is up to date, and so gives up ${tradeoff.givesUp} here.`,
     };
   if (price !== undefined) return { title, text: `${design} documents this as a trade-off.` };
   const changes = Object.entries(settings).map(([name, value]) => `${name} = ${value}`);

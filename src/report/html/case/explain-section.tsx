@@ -6,6 +6,7 @@ import type { Explanation, LikelihoodPoint } from '../../../search/explain/expla
 import type { PlanSize, ShrunkFrom } from '../../../search/shrink/shrunk-from.ts';
 import { Section } from '../document.tsx';
 import { PLOT, PlotFrame, TimeScale } from '../plots/frame.tsx';
+import { isPrice } from '../report-view.ts';
 import { activePeriods } from '../timeline/active-periods.ts';
 import { round } from '../timeline/layout.ts';
 import type { CaseView } from './case-view.ts';
@@ -20,7 +21,7 @@ export function ExplainSection({ view }: ExplainProps): VNode | null {
   const { explanation, shrunk } = view.failure ?? {};
   if (explanation === undefined && shrunk === undefined) return null;
   return (
-    <Section id="explain" title="What the failure requires">
+    <Section id="explain" title={`What the ${isPrice(view.failure!.result) ? 'example' : 'failure'} requires`}>
       {shrunk !== undefined && <Shrunk shrunk={shrunk} />}
       {explanation !== undefined && (
         <>

@@ -73,6 +73,7 @@ test('replaying or shrinking a price exits with 0, and no command makes it a fai
   );
   const replayed = await runCliHere('replay', join(out, 'cases/dynamo+stale-reads.json'), '--out', out);
   expect(replayed).toMatchObject({ code: 0, out: expect.stringContaining('This is no failure') });
+  expect(replayed.out).not.toContain('violated');
   const shrunk = await runCliHere(
     'shrink',
     join(out, 'cases/dynamo+stale-reads.json'),
