@@ -158,13 +158,13 @@ async function report(
     terminal.out(formatDocument(subject, replayed, score, { verdict, page, recheck: rechecked }));
   else {
     const { schedule } = shown.run.plan;
-    // What one failing run leaves untested is beside the point.
+    // What one failing run, or the case of a fixed bug, leaves untested is beside the point.
     const notes = isViolated(shown.result)
       ? [
           ...noteLines(describeDeadServers(shown.run.history)),
           ...notesOf({ ...scoreRuns(replayed.runs), skippedFaults: [] }),
         ]
-      : notesOf(score);
+      : notesOf(rechecked === undefined ? score : { ...scoreRuns(replayed.runs), verdict });
     const lines = [
       ...(rechecked === undefined ? [] : [describeRecheck(rechecked)]),
       isViolated(shown.result) ? describeFailure(failure, system) : describeVerdict(failure, { ...score, verdict }),

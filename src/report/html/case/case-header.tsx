@@ -1,5 +1,7 @@
 import type { VNode } from 'preact';
 import { type ClaimResult, describeSkipped } from '../../../checkers/core/claims/claim-result.ts';
+import { choiceName, judgeScore } from '../../../checkers/core/claims/judge.ts';
+import { type Score, scoreRuns } from '../../../checkers/core/claims/scorecard.ts';
 import { shownKind } from '../../../checkers/core/implicit-guarantees.ts';
 import { combinedVerdict } from '../../../checkers/core/verdict.ts';
 import { parseSystemName } from '../../../definition/systems/designs.ts';
@@ -71,7 +73,7 @@ export function CaseSummary({ view, failure }: Omit<CaseHeaderProps, 'isAlone'>)
       <div class="opening">
         <div>
           {!isPrice(result) && <Conclusion view={view} />}
-          {(witness !== undefined || result.claimResult.verdict === 'holds') && (
+          {(witness !== undefined || (judgedRun(view) ?? result.claimResult).verdict === 'holds') && (
             <p class={`standing ${standing.kind}`}>
               <strong>{standing.title}.</strong> {standing.text}
             </p>
@@ -134,7 +136,7 @@ export function Notes({
   const skipped = view.isSimulated ? [] : describeSkipped(claimResult.skippedFaults);
   const notes = [
     ...describeDeadServers(view.history),
-    ...(claimResult.caveats ?? []),
+    ...(judgedRun(view)?.caveats ?? claimResult.caveats ?? []),
     ...skipped,
     ...describeClientView(claimResult),
   ];
@@ -250,8 +252,15 @@ export function HistorySummary({ checked, view }: HeaderProps): VNode {
   );
 }
 
+/** The verdict that `replay` gives a run without a violation. It includes the CAP choice. */
+function judgedRun({ failure, system, witness }: CaseView): Score | undefined {
+  if (failure === undefined || system === undefined || witness !== undefined) return undefined;
+  return judgeScore(system.claim, scoreRuns([failure.result]), { isNarrowed: true });
+}
+
 /** The violation or, without one, the guarantees that hold and those that are undecided. */
-export function headlineOf({ witness, claim, guarantees, history }: CaseView): string {
+export function headlineOf(view: CaseView): string {
+  const { witness, claim, guarantees, history } = view;
   if (witness !== undefined) return violationSentence(witness, claim);
   const operations = countOf(history.invocations.length, 'operation');
   const [open] = guarantees.flatMap(({ name, verdict }) =>
@@ -266,6 +275,11 @@ export function headlineOf({ witness, claim, guarantees, history }: CaseView): s
         ? `These ${operations} do not exercise ${words(first.name)}: ${first.verdict.reason}`
         : `These ${operations} do not exercise any of the guarantees`,
     );
+  const { verdict, notTested = [] } = judgedRun(view) ?? {};
+  const choice = choiceName(view.system?.claim.cap);
+  if (verdict === 'unknown') return `No violation in ${operations}, but they leave ${choice} undecided.`;
+  if (verdict === 'vacuous' || notTested.includes(choice))
+    return `No violation in ${operations}, but they do not test ${listText(notTested.map(words)) || choice}.`;
   if (holding.length <= MAX_NAMED)
     return `No violation in ${operations}: ${listText(holding)} ${holding.length === 1 ? 'holds' : 'hold'}.`;
   if (holding.length === guarantees.length)
