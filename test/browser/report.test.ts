@@ -113,6 +113,28 @@ describe.skipIf(!HAS_CHROMIUM)(`in a browser (skipped where there is no ${CHROMI
     expect(await rows('100%')).toEqual([]);
   });
 
+  test('after Back, the filter still filters', async () => {
+    const page = await visit('index.html');
+    await page.getByRole('searchbox').fill('dynamo');
+    // A link within the page takes the words out of the URL, so that only the browser remembers them.
+    await page.getByRole('link', { name: 'Verdicts' }).click();
+    const names = page.locator('.systems tbody th:visible a');
+    await names.first().click();
+    await page.waitForURL(/system-dynamo/);
+    await page.goBack();
+    await expect.poll(() => names.allInnerTexts(), { timeout: 20_000 }).toEqual(['dynamo']);
+    expect(await page.getByRole('searchbox').inputValue()).toBe('dynamo');
+  });
+
+  test('a timeline that is too narrow for its story opens on the violation', async () => {
+    const page = await visit('kafka.html', { width: 390 });
+    await page.getByText('Drag to see the rest.').waitFor();
+    const violation = parseFloat((await page.locator('.sequence .time:not(:empty)').last().textContent())!);
+    const [from, to] = (await page.locator('#tools-place .where').innerText()).split(' to ').map(parseFloat);
+    expect(from).toBeLessThanOrEqual(violation);
+    expect(to).toBeGreaterThanOrEqual(violation);
+  });
+
   test('from the index to a case and back to its system', async () => {
     const page = await visit('index.html');
     await page

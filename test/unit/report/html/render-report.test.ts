@@ -216,6 +216,15 @@ test('a system page lists variants that were not run as not run', () => {
   expect(textOf(pages[0]?.html ?? '')).toContain('linearizable registers not run');
 });
 
+test('a guarantee without a result was not run, unless it has a result only when it is violated', () => {
+  const { claim, ...facts } = SAMPLE_SYSTEMS[0]!;
+  const own = [{ name: 'usual' }, { name: 'silent', isImplicit: true }] as const;
+  const guarantees = [...claim.guarantees, ...own.map((one) => ({ ...claim.guarantees[0]!, ...one }))];
+  const rows = rowsOf(renderReport([{ ...facts, claim: { ...claim, guarantees } }], [sampleResult()], [])[0]!.html);
+  const verdicts = own.map(({ name }) => rows.find(([title]) => title?.startsWith(name))?.[1]);
+  expect(verdicts).toEqual(['not run', 'never violated']);
+});
+
 test('an empty report says so', () => {
   const [index] = renderReport(SAMPLE_SYSTEMS, [], []);
   expect(textOf(index?.html ?? '')).toContain('Nothing was run.');

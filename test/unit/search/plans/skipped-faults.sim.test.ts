@@ -150,6 +150,15 @@ test('runs do not hold if their engine lacks one of the default faults, until it
   expect(runAll([system, { ...options, preset: 'partition' }]).score.verdict).toBe('holds');
 });
 
+test('a mix of all faults does not list the kinds that the system never claimed to tolerate', () => {
+  const { definition } = REGISTER;
+  const faultModel = { ...REGISTER.claim.faultModel, faults: ['crash', 'pause'] } as const;
+  const system = defineSystem({ ...definition, claim: { ...definition.claim, faultModel } });
+  const plan = { ...drawPlan(system, { preset: 'everything', seed: 1, operations: 10 }), faults: [] };
+  const { skipped } = accountForFaults(system, simulatePlan(system, plan).run);
+  expect(skipped.map(({ kind }) => kind).sort()).toEqual(['crash', 'pause']);
+});
+
 test('runs in which only some faults are skipped name them, and hold', () => {
   const { score } = runAll(model(['crash', 'delay']));
   expect(score).toMatchObject({ verdict: 'holds', skippedFaults: [{ kind: 'delay' }] });

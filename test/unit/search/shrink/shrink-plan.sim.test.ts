@@ -39,6 +39,18 @@ test('reduces hundreds of faults and operations to one of each, with the same fa
   expect(correct.verdict).not.toBe('violated');
 });
 
+test("drops the clients' habit of staying at home, unless the failure needs it", async () => {
+  const system = systemNamed('dynamo');
+  const plan = { ...minimal!.plan, staysAtHome: true } as const;
+  expect((await search(plan))!.plan).not.toHaveProperty('staysAtHome');
+  const prober: Prober = {
+    workers: 1,
+    close: () => Promise.resolve(),
+    probe: (task) => (task.plan.staysAtHome ? probe(system, task) : Promise.resolve({ evidence: undefined })),
+  };
+  expect((await search(plan, { prober }))!.plan.staysAtHome).toBe(true);
+});
+
 test('is minimal: removing any fault or operation removes the failure', async () => {
   const { plan } = minimal ?? { plan: original };
   const smaller: readonly Plan[] = [
