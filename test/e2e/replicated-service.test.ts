@@ -31,6 +31,6 @@ test("the default search finds a lost Yjs update, and the tutorial's fix holds",
   writeFileSync(join(cwd, 'server.js'), withDiffOf(TUTORIAL, readExample('server.js')));
   // A new folder, so that the earlier failure isn't tried again under many timings.
   const seed = Number(/under default, seed (\d+):/.exec(search.out)![1]);
-  const rerun = await capcheck(`run tags.ts --seeds ${seed}..${seed + 7} --workers 1 --out fixed`);
+  const rerun = await capcheck(`run tags.ts --seeds ${seed}..${seed + 7} --no-shrink --workers 1 --out fixed`);
   expect(rerun).toMatchObject({ code: 0, out: expect.stringContaining('tags (AP): holds (8 runs') });
 });

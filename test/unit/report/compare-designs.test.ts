@@ -19,9 +19,9 @@ function exactP(differences: readonly number[]): number {
   return sums.filter((sum) => Math.abs(sum) >= seen).length / sums.length;
 }
 
-test('it marks what the exact test finds clear, and nothing that chance explains', () => {
+test('it marks what the exact test finds clear, and nothing that chance explains', async () => {
   const difference = fc.integer({ min: -2, max: 9 }).filter((value) => value !== 0);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(difference, { minLength: 6, maxLength: 13, size: 'max' }), (differences) => {
       const p = exactP(differences);
       if (p >= 0.01) expect(signOf(differences)).toBe(0);
