@@ -25,7 +25,8 @@ export function commonJsLibraries(root: string, builds: Metafile[]): Plugin {
           absWorkingDir: root,
           bundle: true,
           format: 'esm',
-          platform: 'node',
+          // For Node, seedrandom would load `node:crypto`, which takes 6 ms, and which only unseeded generators use.
+          platform: path === 'seedrandom' ? 'browser' : 'node',
           write: false,
           metafile: true,
         });

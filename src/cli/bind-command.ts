@@ -57,7 +57,7 @@ export function invoke(
   const typed = { ...definition.defaults, ...given };
   const names = definition.argument?.[0].includes('system') === true ? args : [];
   const flags = parseFlags(typed);
-  tuneV8();
+  if (definition.tunesV8 !== true) tuneV8();
   return savingLogs(flags.out ?? DEFAULT_DIRECTORY, () =>
     definition.run({
       args,

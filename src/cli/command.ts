@@ -38,6 +38,8 @@ export interface CommandDefinition<Defaulted extends OptionName = never> {
   readonly slowDefaults?: TypedFlags;
   /** Flags that are accepted for compatibility, with a note that they have no effect. */
   readonly ignored?: { readonly flags: readonly string[]; readonly reason: string };
+  /** Set if the command calls `tuneV8` itself, and only for long work. */
+  readonly tunesV8?: true;
   readonly examples: readonly string[];
   /** Returns the exit code. */
   run(input: CommandInput<Defaulted>): Promise<number>;

@@ -1,7 +1,6 @@
 import { createReadStream, statSync } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { pipeline, type Readable } from 'node:stream';
-import { createGunzip } from 'node:zlib';
 import { HistoryError } from './history-error.ts';
 import { type OpenedSource, openChunks } from './input.ts';
 import { etcdReportFiles } from './run-folder.ts';
@@ -74,6 +73,8 @@ function chunksOf(source: Source): AsyncIterable<Buffer | string> {
   if (clients.length > 0) return readFiles(clients);
   if (!source.endsWith('.gz')) return readFile(source);
   const file = createReadStream(source, { highWaterMark: CHUNK_BYTES });
+  // Loaded here, so that a check of a plain file starts sooner.
+  const { createGunzip } = process.getBuiltinModule('node:zlib');
   // The callback can ignore errors, because they also reach whoever reads the returned stream.
   return pipeline(file, createGunzip({ chunkSize: CHUNK_BYTES }), () => undefined);
 }

@@ -1,7 +1,6 @@
 // A report folder may also hold the user's files. Where capcheck chooses a file's name, it replaces an existing file
 // only if that begins like the file that it is about to write. Unlike a list of written files, this also works for
 // folders that were copied, or written by an earlier version.
-import { createHash } from 'node:crypto';
 import { copyFileSync, readFileSync, statSync } from 'node:fs';
 import { attempt } from './attempt.ts';
 import { readStart } from './probe-file.ts';
@@ -55,6 +54,8 @@ export function writeOwnFile(path: string, kind: FileKind, text: string): void {
  * @throws WriteError
  */
 export function keepCopy(path: string): string {
+  // Loaded here, since every command loads this file, and a short check would take a tenth longer.
+  const { createHash } = process.getBuiltinModule('node:crypto');
   const copy = `${path}.${createHash('sha256').update(readFileSync(path)).digest('hex').slice(0, 8)}.bak`;
   writingTo(copy, () => copyFileSync(path, copy));
   return copy;

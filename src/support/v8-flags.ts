@@ -9,3 +9,13 @@ export function tuneV8(): void {
   // By default, the optimizer takes 40 % of a command that lasts a few seconds.
   setFlagsFromString('--max-inlined-bytecode-size-cumulative=200');
 }
+
+/**
+ * Leaves hot code to Maglev, V8's quick optimizer, until the returned function is called. In work that lasts a fraction
+ * of a second, TurboFan takes more time than its code saves.
+ */
+export function postponeTurboFan(): () => void {
+  // Without the first flag, Maglev's code would not count its calls, and so would never be optimized further.
+  setFlagsFromString('--force-emit-interrupt-budget-checks --no-turbofan');
+  return () => setFlagsFromString('--turbofan --no-force-emit-interrupt-budget-checks');
+}

@@ -1,5 +1,6 @@
 import type { Worker } from 'node:worker_threads';
 import { onLongSearch } from '../../checkers/core/long-search.ts';
+import { postponeTurboFan, tuneV8 } from '../../support/v8-flags.ts';
 
 const INTERVAL_MILLIS = 10_000;
 
@@ -39,8 +40,8 @@ interface ProgressLines {
 }
 
 /**
- * Runs blocking work while another thread prints progress to standard error. That thread is started lazily, since
- * starting it takes longer than most small checks.
+ * Runs blocking work while another thread prints progress to standard error. The thread is started, and V8 is tuned,
+ * only for long work, since both take longer than most small checks.
  */
 export async function withProgressLines<T>(
   { text, isLarge, intervalMillis = INTERVAL_MILLIS }: ProgressLines,
@@ -48,11 +49,14 @@ export async function withProgressLines<T>(
 ): Promise<T> {
   const status = new ProgressStatus();
   let worker: Worker | undefined;
+  const resumeTurboFan = isLarge ? undefined : postponeTurboFan();
   const start = (): void => {
+    resumeTurboFan?.();
     const threads = process.getBuiltinModule('node:worker_threads');
     worker = new threads.Worker(PROGRAM, { eval: true, workerData: { text, intervalMillis, shared: status.shared } });
     // If standard error is closed or full, stop printing but keep working.
     worker.on('error', () => undefined);
+    tuneV8();
   };
   if (isLarge) start();
   else onLongSearch(start);
@@ -60,6 +64,7 @@ export async function withProgressLines<T>(
     return await work(status);
   } finally {
     onLongSearch(undefined);
+    resumeTurboFan?.();
     await worker?.terminate();
   }
 }

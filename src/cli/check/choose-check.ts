@@ -1,6 +1,8 @@
 import type { Check } from '../../actions/check/check.ts';
 import type { Guarantee } from '../../checkers/core/guarantee.ts';
 import type { Exercised } from '../../checkers/core/verdict.ts';
+import { inferredIsolation } from '../../checkers/isolation/infer-kind.ts';
+import { TRANSACTION_CHECK_OPTIONS } from '../../checkers/isolation/transaction-guarantee.ts';
 import { linearizable, LINEARIZABLE_OPTIONS } from '../../checkers/linearizability/linearizable.ts';
 import { rejectionsOf } from '../../checkers/linearizability/rejections.ts';
 import type { Spec } from '../../checkers/linearizability/spec.ts';
@@ -8,7 +10,7 @@ import { specNames } from '../../checkers/linearizability/specs/catalog.ts';
 import type { ReadOptions } from '../../history/input.ts';
 import { UsageError } from '../../support/errors.ts';
 import { parseName } from '../../support/unknown-name-error.ts';
-import type { WorkloadOptions } from '../../workloads/catalogue/catalogue.ts';
+import { catalogueEntry, workloadNamed, type WorkloadOptions } from '../../workloads/catalogue/catalogue.ts';
 import type { LoadCatalog } from '../options/load-systems.ts';
 import { type CheckOptions, parseReadOptions, parseWorkloadOptions } from './check-options.ts';
 
@@ -125,8 +127,6 @@ async function chooseSubject(flags: CheckOptions, load: LoadCatalog, loadSpec: C
     };
   }
   if (isolation !== undefined) {
-    const { TRANSACTION_CHECK_OPTIONS } = await import('../../checkers/isolation/transaction-guarantee.ts');
-    const { inferredIsolation } = await import('../../checkers/isolation/infer-kind.ts');
     return {
       name: '--isolation',
       options: TRANSACTION_CHECK_OPTIONS,
@@ -146,7 +146,6 @@ async function chooseSubject(flags: CheckOptions, load: LoadCatalog, loadSpec: C
 }
 
 async function chooseWorkload(name: string, flags: CheckOptions): Promise<Subject> {
-  const { catalogueEntry, workloadNamed } = await import('../../workloads/catalogue/catalogue.ts');
   const { options, hasKeys } = catalogueEntry(name);
   if (options.includes('maxStaleness') && flags.maxStaleness === undefined)
     throw new UsageError(`${name} requires --max-staleness: a duration such as 500ms, or a number of versions.`);

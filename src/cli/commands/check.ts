@@ -36,6 +36,7 @@ export const CHECK: CommandDefinition = {
     'capcheck check store/latest --isolation serializable --workload list-append',
     'capcheck check run.jsonl --claim SYSTEM --out reports',
   ],
+  tunesV8: true,
   run({ args: files, flags, given, load, terminal }) {
     const options = given as CheckOptions;
     const paths = files
@@ -90,7 +91,7 @@ async function advise(
 }
 
 /** Below this size, only a search can take long. */
-const SMALL_BYTES = 262_144;
+const SMALL_BYTES = 2 * 2 ** 20;
 
 /**
  * Whether the input may be large. Compressed files and pipes are assumed to be. Missing files are ignored here and
