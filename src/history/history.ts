@@ -70,8 +70,15 @@ export class History {
 
   /** Client operations with one of the given names (`f`). */
   of(...names: readonly string[]): readonly Invocation[] {
-    return this.invocations.filter(({ invoke }) => names.includes(invoke.f));
+    const byName = this.view(invocationsByName);
+    const [first = [], ...others] = names.flatMap((f) => (byName.has(f) ? [byName.get(f)!] : []));
+    return others.length === 0 ? first : this.invocations.filter(({ invoke }) => names.includes(invoke.f));
   }
+}
+
+/** The client operations by their names, in the order in which the names first appear. */
+export function invocationsByName({ invocations }: History): ReadonlyMap<string, readonly Invocation[]> {
+  return Map.groupBy(invocations, ({ invoke }) => invoke.f);
 }
 
 function hasRecordedTimes({ operations }: History): boolean {

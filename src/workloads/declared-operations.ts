@@ -53,7 +53,7 @@ export function withDeclaredOperations(workload: Workload, selection: Selection)
   };
   const select = (all: History): { readonly history: History; readonly assumed: readonly string[] } => {
     const { operations, invocations, hasRealTime } = all;
-    const excluded = new Set(invocations.flatMap(({ invoke }) => (admits(invoke) ? [] : [invoke.f])));
+    const excluded = new Set(invocations.filter(({ invoke }) => !admits(invoke)).map(({ invoke }) => invoke.f));
     return {
       history:
         excluded.size === 0 ? all : new History(operations.filter(admits), { approximateTime: true, hasRealTime }),

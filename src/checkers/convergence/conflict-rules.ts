@@ -27,25 +27,25 @@ export type Rule = (final: unknown, updates: readonly Update[]) => readonly Obje
 export interface RegisterRule {
   /** Whether the key can have had a value before its first write. */
   readonly isInitial: (value: unknown) => boolean;
-  /** Maps a value to the text by which it is compared. */
-  readonly textOf: (value: unknown) => string;
+  /** Maps a value to the number by which it is compared. */
+  readonly idOf: (value: unknown) => number;
   readonly order: WriteOrder;
   /** All successful reads of the key. */
   readonly reads: readonly Access[];
 }
 
 /** The final value is that of a write which no due write outranks. O(writes × writes of that value). */
-export function registerRule({ isInitial, textOf, order, reads }: RegisterRule): Rule {
+export function registerRule({ isInitial, idOf, order, reads }: RegisterRule): Rule {
   return (final, updates) => {
-    const text = textOf(final);
+    const id = idOf(final);
     const due = updates.filter(({ isDue }) => isDue);
     const last = due.at(-1);
     if (isInitial(final) && last === undefined) return [];
-    const writes = updates.filter(({ value }) => textOf(value) === text);
+    const writes = updates.filter(({ value }) => idOf(value) === id);
     const [first, second] = writes;
     // A read proves that its replica had a write only if nothing else can explain its result.
     const sightings = (isInitial(final) ? [] : reads)
-      .filter(({ value, operation }) => textOf(value) === text && !(second && mayPrecede(second.operation, operation)))
+      .filter(({ value, operation }) => idOf(value) === id && !(second && mayPrecede(second.operation, operation)))
       .map(({ operation }) => operation);
     const successorOf = (write: Update, outranks: Outranks): Update | undefined =>
       due.findLast(({ operation }) => outranks(operation, write.operation, write === first ? sightings : []));

@@ -1,5 +1,5 @@
 import { assume } from '../../history/assumption.ts';
-import { canonicalText, identityOf } from '../../history/canonical.ts';
+import { canonicalText, identityOf, ValueTable } from '../../history/canonical.ts';
 import type { History, Invocation } from '../../history/history.ts';
 import { cite, sentence } from '../../history/text/sentence.ts';
 import { isPair } from '../../history/text/values.ts';
@@ -212,15 +212,16 @@ function judge(
   const order = writeOrder(history, isRegister ? options : { timestamps: 'arbitrary' });
   const isDurable = survivesInCore(history);
   const findings = new Findings();
-  const writtenTo = writtenValuesByKey(writesOf, options);
+  const values = new ValueTable();
+  const writtenTo = writtenValuesByKey(writesOf, values, options);
   const tested = new Set<unknown>();
   let doubt: string | undefined;
   for (const [key, own] of Map.groupBy(copies, (copy) => identityOf(copy.key))) {
-    const rule = ruleFor(own[0]?.key, readsOf.get(key) ?? [], order, options);
+    const rule = ruleFor(own[0]?.key, readsOf.get(key) ?? [], order, values, options);
     const ofKey = lastInTransaction(writesOf.get(key) ?? [], SET_RULES.includes(conflicts));
     const written = writtenTo(own[0]?.key);
     const dueAt = ofKey.map(({ operation }) => (isDurable(operation) ? acknowledgedAt(operation) : Infinity));
-    const events = [...dueAt, ...ofKey.map(({ operation }) => operation.invoke.index)].sort((a, b) => a - b);
+    const events = new Float64Array(dueAt.concat(ofKey.map(({ operation }) => operation.invoke.index))).sort();
     const eventsBefore = (index: number): number => partitionPoint(0, events.length, (i) => events[i]! < index);
     const judged = new Set<string>();
     for (const copy of own) {
@@ -231,11 +232,10 @@ function judge(
       const question = canonicalText([eventsBefore(start), eventsBefore(end), value]);
       if (judged.has(question)) continue;
       judged.add(question);
-      const updates = ofKey.flatMap((write, i): Update[] =>
-        written.mayApply(write, end)
-          ? [{ operation: write.operation, value: write.value, isDue: dueAt[i]! < start }]
-          : [],
-      );
+      const updates: Update[] = [];
+      for (const [i, write] of ofKey.entries())
+        if (written.mayApply(write, end))
+          updates.push({ operation: write.operation, value: write.value, isDue: dueAt[i]! < start });
       if (updates.some(({ isDue }) => isDue)) tested.add(key);
       const subject = copy.key === null ? sentence`The value` : sentence`Key ${cite.key(copy.key)}`;
       for (const { kind, because, isOpen } of rule(value, updates)) {
@@ -250,9 +250,9 @@ function judge(
     ({ operation }) => !finalReads.has(operation) && operation.completion?.['isDegraded'] !== true,
   );
   // A conditional write that succeeded has read the value that it expected.
-  const compared = writes.flatMap(({ key, expected, operation }) =>
-    expected !== undefined && operation.outcome === 'ok' ? [{ key, value: expected, operation }] : [],
-  );
+  const compared = writes
+    .filter(({ expected, operation }) => expected !== undefined && operation.outcome === 'ok')
+    .map(({ key, expected, operation }) => ({ key, value: expected, operation }));
   for (const { key, value = null, operation } of [...earlier, ...compared])
     for (const item of isRegister ? [value] : itemsIn(value)) {
       if (writtenTo(key).mayHold(item, acknowledgedAt(operation))) continue;
@@ -262,7 +262,7 @@ function judge(
       });
     }
   // Deletions can explain an empty store, so it must have shown that it stores anything.
-  const hasData = [...accesses.reads, ...copies].some(({ value }) => !isBlank(value));
+  const hasData = [copies, accesses.reads].some((found) => found.some(({ value }) => !isBlank(value)));
   const whyVacuous =
     tested.size === 0
       ? `no final read ${conflicts === 'cache' ? 'found' : 'covered'} a key with an acknowledged update`
@@ -334,12 +334,19 @@ function storedCopies(
 }
 
 /** Builds the rule for a key from the reads of that key. */
-function ruleFor(key: unknown, all: readonly Access[], order: WriteOrder, options: ConvergedValuesOptions): Rule {
+function ruleFor(
+  key: unknown,
+  all: readonly Access[],
+  order: WriteOrder,
+  values: ValueTable,
+  options: ConvergedValuesOptions,
+): Rule {
   const { conflicts, allowResurrection = false } = options;
   // A fallback says nothing about what a replica knows.
   const reads = all.filter(({ operation }) => operation.completion?.['isDegraded'] !== true);
   if (conflicts === 'siblings') return siblingRule(allowResurrection);
-  if (REGISTER_RULES.includes(conflicts)) return registerRule({ ...registerValues(key, options), order, reads });
+  if (REGISTER_RULES.includes(conflicts))
+    return registerRule({ ...registerValues(key, values, options), order, reads });
   const winner = conflicts === 'add-wins' ? 'add' : conflicts === 'remove-wins' ? 'remove' : undefined;
   return setRule({ winner, isRemoval: (update) => isRemoval(update, options), reads, allowResurrection });
 }
@@ -350,24 +357,29 @@ function isRemoval({ operation }: Pick<Access, 'operation'>, options: ConvergedV
 
 function registerValues(
   key: unknown,
+  values: ValueTable,
   { initial, normalize }: ConvergedValuesOptions,
-): Pick<RegisterRule, 'textOf' | 'isInitial'> {
-  const textOf = (value: unknown): string => canonicalText(value === null || !normalize ? value : normalize(value));
-  if (initial === undefined) return { textOf, isInitial: isEmpty };
-  const first = textOf(initialValueOf(toInitialValues(initial), key));
-  return { textOf, isInitial: (value) => textOf(value) === first };
+): Pick<RegisterRule, 'idOf' | 'isInitial'> {
+  const idOf = (value: unknown): number => values.idOf(value === null || !normalize ? value : normalize(value));
+  if (initial === undefined) return { idOf, isInitial: isEmpty };
+  const first = idOf(initialValueOf(toInitialValues(initial), key));
+  return { idOf, isInitial: (value) => idOf(value) === first };
 }
 
 /** Returns a function that finds the values, siblings or elements that the writes of a key can have stored. */
-function writtenValuesByKey(writesOf: ReadonlyMap<unknown, readonly Access[]>, options: ConvergedValuesOptions) {
+function writtenValuesByKey(
+  writesOf: ReadonlyMap<unknown, readonly Access[]>,
+  values: ValueTable,
+  options: ConvergedValuesOptions,
+) {
   const { conflicts } = options;
   const known = new Map<unknown, WrittenValues>();
   const find = (key: unknown): WrittenValues => {
-    const { textOf, isInitial } = registerValues(key, options);
+    const { idOf, isInitial } = registerValues(key, values, options);
     const needsNoWrite = (value: unknown): boolean =>
       REGISTER_RULES.includes(conflicts) && (isInitial(value) || (conflicts === 'cache' && value === null));
     const writes = (writesOf.get(identityOf(key)) ?? []).filter((write) => !isRemoval(write, options));
-    return writtenValues(writes, textOf, needsNoWrite);
+    return writtenValues(writes, idOf, needsNoWrite);
   };
   return (key: unknown): WrittenValues => known.getOrInsertComputed(identityOf(key), () => find(key));
 }

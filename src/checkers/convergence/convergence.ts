@@ -25,6 +25,7 @@ import {
   type FinalReadOptions,
   FinalReads,
   isMarkedFinal,
+  markedFinal,
   replicaUsedBy,
   unreadWrites,
 } from '../core/operations/final-reads.ts';
@@ -254,34 +255,27 @@ export function withFinalCopies(
 ): Verdict {
   const isCovered = isOfCore(history);
   const accesses = readAccesses(history, operations);
-  const writesByKey = new Map<unknown, Writes>();
   const writes = accesses.writes.filter(({ operation }) => operation.outcome !== 'fail' && isCovered(operation));
-  for (const { key, operation } of writes) {
-    const ofKey = writesByKey.get(identityOf(key)) ?? { key, starts: [], ends: [], isAcknowledged: false };
-    ofKey.isAcknowledged ||= operation.outcome === 'ok';
-    const end = resultOf(operation);
-    const latest = ofKey.ends.at(-1);
-    ofKey.starts.push(operation.invoke.index);
-    ofKey.ends.push(latest !== undefined && latest.index > end.index ? latest : end);
-    writesByKey.set(identityOf(key), ofKey);
-  }
+  const writesByKey = GROUPED_WRITES.getOrInsertComputed(accesses, () => groupWrites(writes));
   const isUnsettled = unsettledKeys(history, operations);
   const reads = accesses.reads.filter(({ key, operation }) => isCovered(operation) && !isUnsettled(key));
   const hasWritten = accesses.writes.some(({ operation }) => operation.outcome === 'ok');
   const isRead = (call: Invocation): boolean => Object.hasOwn(operations.reads, call.invoke.f) && isCovered(call);
-  const marked = history.invocations.filter((call) => isRead(call) && isMarkedFinal(call));
+  const marked = history.view(markedFinal).filter(isRead);
   // If reads can come back without an entry, as from a cache, a key may have been read although no copy shows it.
-  const hits = new Set(accesses.reads.map(({ operation }) => operation));
-  const hasMisses = history.invocations.some(
-    (call) =>
-      call.outcome === 'ok' && isRead(call) && !hits.has(call) && !Object.hasOwn(operations.writes, call.invoke.f),
-  );
+  const hasMisses = (): boolean => {
+    const hits = new Set(accesses.reads.map(({ operation }) => operation));
+    return history.invocations.some(
+      (call) =>
+        call.outcome === 'ok' && isRead(call) && !hits.has(call) && !Object.hasOwn(operations.writes, call.invoke.f),
+    );
+  };
 
   function checkWith(finals: readonly Access[]): Verdict {
     const copies = finals.flatMap((read) => copyIfQuiet(read, writesByKey.get(identityOf(read.key))));
     const { compared, untested } = coverageOf(copies, writesByKey);
     const whyVacuous = whyUntested(copies.length, compared, hasWritten || copies.some(({ value }) => !isEmpty(value)));
-    const assumed = describeUnread(hasMisses ? [] : untested, marked).map((what) =>
+    const assumed = describeUnread(untested.length > 0 && hasMisses() ? [] : untested, marked).map((what) =>
       unreadWrites(what, ADVICE_ON_UNREAD, options),
     );
     return check({ copies, assumed, ...(whyVacuous !== undefined && { whyVacuous }) });
@@ -296,6 +290,23 @@ export function withFinalCopies(
   for (const { key, operation } of writes) finals.addUpdate(operation, key);
   for (const read of reads) finals.addRead(read.operation, read, read.key);
   return finals.decide(checkWith);
+}
+
+/** Agreement and values are checked with the same accesses. */
+const GROUPED_WRITES = new WeakMap<object, ReadonlyMap<unknown, Writes>>();
+
+function groupWrites(writes: readonly Access[]): ReadonlyMap<unknown, Writes> {
+  const writesByKey = new Map<unknown, Writes>();
+  for (const { key, operation } of writes) {
+    const create = (): Writes => ({ key, starts: [], ends: [], isAcknowledged: false });
+    const ofKey = writesByKey.getOrInsertComputed(identityOf(key), create);
+    ofKey.isAcknowledged ||= operation.outcome === 'ok';
+    const end = resultOf(operation);
+    const latest = ofKey.ends.at(-1);
+    ofKey.starts.push(operation.invoke.index);
+    ofKey.ends.push(latest !== undefined && latest.index > end.index ? latest : end);
+  }
+  return writesByKey;
 }
 
 /** A read as a copy of the round of writes that it follows, unless it overlaps a write. */

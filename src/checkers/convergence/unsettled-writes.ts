@@ -11,6 +11,7 @@ import { type KeyOperations, readAccesses } from '../core/operations/accesses.ts
  */
 export function unsettledKeys(history: History, operations: KeyOperations | false): (key: unknown) => boolean {
   const { unsettled = [] } = finalPhaseDelay(history) ?? {};
+  if (unsettled.length === 0) return () => false;
   const late = history.invocations.filter(
     (write) => unsettled.includes(write.invoke.index) && write.outcome !== 'fail' && canReachCore(history, write),
   );

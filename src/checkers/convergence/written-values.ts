@@ -14,30 +14,30 @@ export interface WrittenValues {
  * expects, which has to be before its acknowledgment. O(writes).
  *
  * @param writes in the order of their invocations, without failed ones
- * @param textOf maps a value to the text by which it is compared
+ * @param idOf maps a value to the number by which it is compared
  * @param needsNoWrite whether the key can have a value although nobody wrote it
  */
 export function writtenValues(
   writes: readonly Access[],
-  textOf: (value: unknown) => string,
+  idOf: (value: unknown) => number,
   needsNoWrite: (value: unknown) => boolean,
 ): WrittenValues {
-  const heldSince = new Map<string, number>();
+  const heldSince = new Map<number, number>();
   const appliedSince = new Map<Access, number>();
   const conditional = writes.filter(({ expected }) => expected !== undefined);
-  const expecting = Map.groupBy(conditional, ({ expected }) => textOf(expected));
+  const expecting = Map.groupBy(conditional, ({ expected }) => idOf(expected));
   const mayHold = (value: unknown, index: number): boolean =>
-    needsNoWrite(value) || (heldSince.get(textOf(value)) ?? Infinity) < index;
+    (heldSince.get(idOf(value)) ?? Infinity) < index || needsNoWrite(value);
   for (const write of writes) {
     if (write.expected !== undefined && !mayHold(write.expected, Infinity)) continue;
     const now = write.operation.invoke.index;
     const ready = [write];
     for (const next of ready) {
       if (next.expected !== undefined) appliedSince.set(next, now);
-      const text = textOf(next.value);
-      if (heldSince.has(text)) continue;
-      heldSince.set(text, now);
-      for (const one of expecting.get(text) ?? [])
+      const id = idOf(next.value);
+      if (heldSince.has(id)) continue;
+      heldSince.set(id, now);
+      for (const one of expecting.get(id) ?? [])
         if (!appliedSince.has(one) && one.operation.invoke.index <= now && now < acknowledgedAt(one.operation))
           ready.push(one);
     }

@@ -12,6 +12,7 @@ import { TIMESTAMPS } from '../../checkers/convergence/write-order.ts';
 import { withAssumptions } from '../../checkers/core/assumptions.ts';
 import type { Guarantee } from '../../checkers/core/guarantee.ts';
 import {
+  type Access,
   entry,
   type EntryAccessor,
   ignoringMisses,
@@ -28,7 +29,7 @@ import { required, withSecondary } from '../../checkers/core/untested.ts';
 import { type Verdict, withHints } from '../../checkers/core/verdict.ts';
 import { assume } from '../../history/assumption.ts';
 import { canonicalText, compareCanonically, identityOf, isPlainObject } from '../../history/canonical.ts';
-import type { History } from '../../history/history.ts';
+import { type History, invocationsByName } from '../../history/history.ts';
 import { HistoryError, show } from '../../history/history-error.ts';
 import { isSteps } from '../../history/text/operation-sentence.ts';
 import { isPair } from '../../history/text/values.ts';
@@ -181,7 +182,7 @@ const withSets = forLists((list) =>
 
 /** Finds the names of the history's transactions, if any of them reads, and of its other updates. */
 function classify(history: History) {
-  const names = [...new Set(history.invocations.map(({ invoke }) => invoke.f))].filter((f) => !READS.includes(f));
+  const names = [...history.view(invocationsByName).keys()].filter((f) => !READS.includes(f));
   const withSteps = names.filter((f) => history.of(f).some(({ invoke }) => isSteps(invoke.value)));
   const hasRead = history
     .of(...withSteps)
@@ -218,16 +219,13 @@ function checkAgreement(history: History, settings: ConvergenceOptions, isCache:
   const { transactions, updates, readsWhole } = history.view(classify);
   const all = withTransactions({ reads: wholeValues(READS), writes: wholeValues(updates) }, { names: transactions });
   // A transaction that writes a key also changes the whole value.
-  const writes = Object.entries(all.writes).map(([f, write]): [string, EntryAccessor] => [
-    f,
-    (...call) => {
-      const entries = [write(...call)].flat();
-      return readsWhole && transactions.includes(f) && entries.length > 0
-        ? [...entries, { key: null, value: null }]
-        : entries;
-    },
-  ]);
-  const operations = { ...(isCache ? ignoringMisses(all) : all), writes: Object.fromEntries(writes) };
+  const writes = { ...all.writes };
+  for (const f of readsWhole ? transactions : [])
+    writes[f] = (...call) => {
+      const entries = [all.writes[f]!(...call)].flat();
+      return entries.length > 0 ? [...entries, { key: null, value: null }] : entries;
+    };
+  const operations = { ...(isCache ? ignoringMisses(all) : all), writes };
   const { normalize = (value: unknown) => value } = settings;
   // Show sets sorted, so that the first visible difference is a real one.
   const describe: ConvergenceOptions['describe'] = (...copies) => {
@@ -350,8 +348,9 @@ function impliedRule(history: History): ImpliedRule | undefined {
     return { conflicts, isFitting: false };
   const { reads, writes } = readAccesses(history, operationsUnder(conflicts, history));
   const results = reads.filter(({ value }) => !isEmpty(value));
-  const found = results.flatMap(({ value }): unknown[] => (!isSet ? [value] : Array.isArray(value) ? value : []));
+  const itemsOf = (value: unknown): unknown[] => (!isSet ? [value] : Array.isArray(value) ? value : []);
   const typeOf = (value: unknown): string => (Array.isArray(value) ? 'list' : value === null ? 'null' : typeof value);
   const written = new Set(writes.map(({ value }) => typeOf(value)));
-  return { conflicts, isFitting: results.length === 0 || found.some((value) => written.has(typeOf(value))) };
+  const hasWrittenType = ({ value }: Access): boolean => itemsOf(value).some((item) => written.has(typeOf(item)));
+  return { conflicts, isFitting: results.length === 0 || results.some(hasWrittenType) };
 }

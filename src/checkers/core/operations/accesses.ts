@@ -1,5 +1,5 @@
 import { sameValue } from '../../../history/canonical.ts';
-import type { History, Invocation } from '../../../history/history.ts';
+import { type History, type Invocation, invocationsByName } from '../../../history/history.ts';
 import { HistoryError, show } from '../../../history/history-error.ts';
 import type { Operation } from '../../../history/operation.generated.ts';
 import { isPair } from '../../../history/text/values.ts';
@@ -181,6 +181,29 @@ export function readAccesses(
   operations: KeyOperations,
 ): { readonly reads: readonly Access[]; readonly writes: readonly Access[] } {
   checkOptions('"operations"', operations, KEY_OPERATIONS);
+  // Several checks ask for the accesses, with options that differ only in operations which the history doesn't have.
+  const { reads, writes, ignore = [] } = operations;
+  const names = [...history.view(invocationsByName).keys()];
+  const accessors = names.flatMap((f) => [reads[f], writes[f], ignore.includes(f)]);
+  const known = history.view(knownAccesses);
+  const same = known.find((one) => one.accessors.every((accessor, i) => accessor === accessors[i]));
+  if (same !== undefined) return same.accesses;
+  const accesses = collectAccesses(history, operations);
+  known.push({ accessors, accesses });
+  if (known.length > MAX_KNOWN) known.shift();
+  return accesses;
+}
+
+type Accesses = ReturnType<typeof readAccesses>;
+
+/** Some checks make new accessors for each call, so only the latest results are kept. */
+const MAX_KNOWN = 2;
+
+function knownAccesses(): { readonly accessors: readonly unknown[]; readonly accesses: Accesses }[] {
+  return [];
+}
+
+function collectAccesses(history: History, operations: KeyOperations): Accesses {
   const readers = new Map(Object.entries(operations.reads));
   const writers = new Map(Object.entries(operations.writes));
   const [reads, writes]: [Access[], Access[]] = [[], []];

@@ -183,7 +183,13 @@ export function declaredFinalReads(history: History, settleMicros: number | unde
   if (phase !== undefined)
     return (read, lastWrite) =>
       (lastWrite?.index ?? -1) < phase && read.invoke.index > phase && read.invoke['final?'] !== false;
-  return hasFinalMarks(history.invocations) ? isMarkedFinal : undefined;
+  const marked = new Set(history.view(markedFinal));
+  return marked.size > 0 || hasFinalMarks(history.invocations) ? (read) => marked.has(read) : undefined;
+}
+
+/** The operations that are marked `final?`. Read it with `history.view`. */
+export function markedFinal({ invocations }: History): readonly Invocation[] {
+  return invocations.filter(isMarkedFinal);
 }
 
 function hasSettled(history: History, settleMicros: number): IsFinal {
