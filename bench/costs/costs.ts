@@ -3,9 +3,10 @@
 // since they mostly wait.
 //
 // ROWS is a regular expression for the names of rows. --via lists some of cli, library, vitest and porcupine, which needs Go.
-// --size selects small or large. --large is the number of operations in a large history. --against is a built checkout, which
+// --size selects small or large. --small and --large are the numbers of operations in a history. --timeouts is the number of calls
+// in a thousand that time out, half of them without an effect. --against is a built checkout, which
 // runs at the same time, so that other load affects both alike. A figure is the median of --rounds.
-// Run: npm run bench -- costs [ROWS] [--via cli,library,vitest] [--size small|large] [--large 50000] [--seed 1] [--rounds 1] [--against CHECKOUT]
+// Run: npm run bench -- costs [ROWS] [--via cli,library,vitest] [--size small|large] [--small 500] [--large 50000] [--timeouts N] [--seed 1] [--rounds 1] [--against CHECKOUT]
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -23,7 +24,6 @@ import { formatTable, type Line, type Sample } from './table.ts';
 
 const VIAS = ['cli', 'library', 'vitest', 'porcupine'] as const;
 const SIZES = ['small', 'large'] as const;
-const SMALL_HISTORY = 500;
 /** Porcupine needs all memory for some histories. */
 const MAX_PEER_SECONDS = 10;
 
@@ -45,6 +45,8 @@ const { values: flags, positionals } = parseArgs({
   options: {
     via: { type: 'string', default: 'cli,library,vitest' },
     size: { type: 'string' },
+    small: { type: 'string', default: '500' },
+    timeouts: { type: 'string' },
     large: { type: 'string', default: '50000' },
     seed: { type: 'string', default: '1' },
     rounds: { type: 'string', default: '1' },
@@ -53,6 +55,7 @@ const { values: flags, positionals } = parseArgs({
 });
 const vias = flags.via.split(',').map((via) => parseName('--via', via, VIAS));
 const chosenSizes = flags.size === undefined ? SIZES : [parseName('--size', flags.size, SIZES)];
+const unknownOutcomes = flags.timeouts && { timeouts: Number(flags.timeouts) / 2, losses: Number(flags.timeouts) / 2 };
 const root = mkdtempSync(join(tmpdir(), 'capcheck-bench-'));
 let porcupine: string | undefined;
 
@@ -82,9 +85,9 @@ function historyTask(row: HistoryRow): Task {
   return {
     name,
     unit: 'operation',
-    sizes: [SMALL_HISTORY, Math.round(scale * Number(flags.large))],
+    sizes: [Number(flags.small), Math.round(scale * Number(flags.large))],
     exitCode: row.isSplit === true ? 1 : 0,
-    prepare: (size) => write(file, generate(row, size, flags.seed), format),
+    prepare: (size) => write(file, generate({ ...row, ...unknownOutcomes }, size, flags.seed), format),
     ways: {
       cli: (project) => project.capcheck(['check', file, ...row.flags]),
       library: workload && ((project) => project.script([...setup, ...asserted])),

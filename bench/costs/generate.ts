@@ -45,17 +45,20 @@ export interface Load {
   readonly clients?: number;
   /** The calls in a thousand that time out, although they take effect. Default: 2. */
   readonly timeouts?: number;
+  /** The calls in a thousand that time out without an effect. Default: 0. */
+  readonly losses?: number;
   /** Whether half the clients are served by a second, empty server for the last fifth of the history. */
   readonly isSplit?: boolean;
 }
 
+const LOST: Reply = {};
 const FINAL_CLIENTS = 2;
 const MAX_GAP_NANOS = 400_000;
 const OBSERVATION_NANOS = 100_000_000;
 
 /** Lets clients overlap. Each call takes effect at one moment between its invocation and its completion. */
 export function generate(load: Load, operations: number, seed: string): History {
-  const { clients: count = 10, timeouts = 2, isSplit = false } = load;
+  const { clients: count = 10, timeouts = 2, losses = 0, isSplit = false } = load;
   const random = new Random(seed);
   const store = load.store(random, operations);
   const server = store.start();
@@ -90,10 +93,12 @@ export function generate(load: Load, operations: number, seed: string): History 
       const call = store.next(++started, client);
       record(client.process, 'invoke', call);
       pending.set(client, { call });
-    } else if (open.reply === undefined) open.reply = perform(open.call, client);
-    else {
+    } else if (open.reply === undefined) {
+      const isLost = losses > 0 && random.below(1000) < losses;
+      open.reply = isLost ? LOST : perform(open.call, client);
+    } else {
       pending.delete(client);
-      if (random.below(1000) >= timeouts) complete(client, open.call, open.reply);
+      if (open.reply !== LOST && random.below(1000) >= timeouts) complete(client, open.call, open.reply);
       else {
         record(client.process, 'info', open.call);
         client.process += count;

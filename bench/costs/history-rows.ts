@@ -1,5 +1,6 @@
 import { SESSION_GUARANTEES } from '../../src/checkers/sessions/check-session-guarantees.ts';
 import type { Format, Load } from './generate.ts';
+import { SPEC_STORES } from './spec-stores.ts';
 import * as stores from './stores.ts';
 
 /** A check of a generated history. It is violated if its store is split, and otherwise holds. */
@@ -61,6 +62,10 @@ const MAP: HistoryRow = {
   scale: 0.1,
 };
 
+const SPECS = Object.entries(SPEC_STORES).map(([name, store]): HistoryRow => {
+  return { name: `spec ${name}`, store, flags: ['--spec', name.split(',')[0]!] };
+});
+
 /** The workloads that notice a split store. */
 const SPLITTABLE: readonly HistoryRow[] = [
   REGISTER,
@@ -101,6 +106,7 @@ export const HISTORY_ROWS: readonly HistoryRow[] = [
   row('health-check', stores.health),
   ...SESSION_GUARANTEES.map((name) => row(name, PAIRS)),
   timestamped('list-append', 'append'),
+  ...SPECS,
   MAP,
   TIMEOUTS,
   variant(CAS, '30 clients', { store: ONE_REGISTER, clients: 30, timeouts: 0, scale: 0.04 }),

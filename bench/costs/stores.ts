@@ -258,6 +258,7 @@ export function payments(hasRefunds: boolean): Factory {
         return ({ f, value }) => {
           const { account, ...payment } = value as Payment;
           if (lists.includes(f)) return { value: rows.get(`${f} ${account}`) ?? [] };
+          if (f === 'refund' && !ids.has((value as { charge: string }).charge)) return { error: 'no such charge' };
           if (!ids.has(payment.idempotencyKey)) {
             const list = `list-${f}s ${account}`;
             const id = `id-${ids.size}`;

@@ -45,6 +45,30 @@ describe('also with swaps', () => {
   });
 });
 
+describe.each(['stack', 'priority-queue'] as const)('a %s with takes of unknown outcome', (spec) => {
+  const { subject } = subjects.find((one) => one.spec === spec)!;
+
+  test('agrees with the plain search', () => {
+    const verdicts = Array.from({ length: scaled(3_000) }, (_, seed) => {
+      const shape = { operations: 16, clients: 3, unknown: 15, failing: 0, wrong: 10 * (seed % 2) };
+      const history = randomHistory(subject, shape, seed);
+      const [fast, plain] = [false, true].map((generic) => checkLinearizability(history, { spec, generic }));
+      expect(fast!.verdict, `seed ${seed}`).toBe(plain!.verdict);
+      return fast!.verdict;
+    });
+    expect(verdicts).toEqual(expect.arrayContaining(['holds', 'violated']));
+  });
+
+  test.each([
+    ['holds', 0],
+    ['violated', 1],
+  ])('a long history %s without a search', (expected, wrong) => {
+    const history = randomHistory(subject, { operations: 3_000, clients: 5, unknown: 2, failing: 0, wrong }, 1);
+    const { verdict, exercised } = checkLinearizability(history, { spec, explain: false });
+    expect([verdict, exercised['searchedKeys']]).toEqual([expected, 0]);
+  });
+});
+
 describe('a queue with sizes', () => {
   const queue = collectionSubject('enqueue', 'dequeue', () => 0);
   const subject: Subject<readonly unknown[]> = {
@@ -80,6 +104,14 @@ describe('a queue with sizes', () => {
     const history = randomHistory(subject, { operations: 3_000, clients: 5, unknown, failing: 0, wrong: 0 }, 1);
     const { verdict, exercised } = checkLinearizability(history, { spec: 'fifo-queue' });
     expect([verdict, exercised['searchedKeys']]).toEqual(['holds', 0]);
+  });
+
+  test('keeps to the budgets', () => {
+    const history = randomHistory(subject, { operations: 3_000, clients: 5, unknown: 0, failing: 0, wrong: 0 }, 1);
+    const few = checkLinearizability(history, { spec: 'fifo-queue', stepBudget: 1_000 });
+    expect(few).toMatchObject({ verdict: 'unknown', reason: expect.stringContaining('--steps') });
+    expect(few.exercised['searchSteps']).toBeLessThan(2_000);
+    expect(checkLinearizability(history, { spec: 'fifo-queue', memoryBytes: 8_000_000 }).verdict).toBe('holds');
   });
 
   function offByOne(...[items, request, random]: Parameters<typeof subject.answer>) {

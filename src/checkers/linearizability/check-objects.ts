@@ -171,7 +171,12 @@ class ObjectChecker {
     const toSearch: Partition[] = [];
     for (const partition of partitions) {
       if (this.#isOver()) break;
-      const outcome = generic ? undefined : this.#spec.fast?.(partition.calls, this.#values, initial);
+      // Half of the steps are kept for the search, in case the checker gives up.
+      const offered = Math.floor(this.#stepsLeft / 2);
+      const budget = { stepsLeft: offered, bytes: this.#bytes };
+      const outcome = generic ? undefined : this.#spec.fast?.(partition.calls, this.#values, initial, budget);
+      this.steps += offered - budget.stepsLeft;
+      this.#stepsLeft -= offered - budget.stepsLeft;
       if (outcome?.kind === 'linearizable') this.#accept(partition, { rows: outcome.order, replay });
       else if (outcome?.kind === 'violation') this.#report(partition, this.#newModel(), outcome, this.#bytes);
       else toSearch.push(partition);

@@ -100,11 +100,19 @@ export class ItemIntervals {
    */
   withOpenTakesAssigned(): ItemIntervals {
     if (this.openTakes.length === 0) return this;
+    return this.withTakes(
+      this.sortedBy((one) => this.insertEndOf(one)),
+      this.openTakes,
+    );
+  }
+
+  /** Gives the takes in `rows` to those of `items` that have none, in order. */
+  withTakes(items: Iterable<number>, rows: readonly number[]): ItemIntervals {
     const takeRows = this.#takeRows.slice();
     let next = 0;
-    for (const item of this.sortedBy((one) => this.insertEndOf(one))) {
+    for (const item of items) {
       if (this.isTaken(item)) continue;
-      const row = this.openTakes[next++];
+      const row = rows[next++];
       if (row === undefined) break;
       takeRows[item] = row;
     }

@@ -1,7 +1,18 @@
 import type { CallTable, ValueNumbers } from '../call-table.ts';
 
 /** Decides in polynomial time whether the calls on one object are linearizable, if its preconditions hold. */
-export type FastChecker = (calls: CallTable, values: ValueNumbers, initial: unknown) => FastOutcome;
+export type FastChecker = (
+  calls: CallTable,
+  values: ValueNumbers,
+  initial: unknown,
+  budget?: FastBudget,
+) => FastOutcome;
+
+/** For a checker that is only usually polynomial. It subtracts the steps that it takes. */
+export interface FastBudget {
+  stepsLeft: number;
+  readonly bytes: number;
+}
 
 /** A polynomial checker's verdict. Row numbers refer to its `CallTable`. */
 export type FastOutcome = FastLinearizable | FastViolation | Inapplicable;
@@ -60,8 +71,8 @@ export function inapplicable(reason: string): FastOutcome {
 
 /** Wraps a collection checker so that it applies only if the collection starts empty. */
 export function fromEmpty(check: FastChecker): FastChecker {
-  return (calls, values, initial) =>
+  return (calls, values, initial, budget) =>
     (initial as readonly unknown[]).length > 0
       ? inapplicable('the collection is not initially empty')
-      : check(calls, values, initial);
+      : check(calls, values, initial, budget);
 }

@@ -4,6 +4,7 @@ import { type CallTable, NEVER, pointInGap, pointOf, PointOrder, type ValueNumbe
 import { BitTree } from './bit-tree.ts';
 import { coverOf, type EmptyTake, type ItemIntervals, itemIntervals } from './collection-items.ts';
 import { type FastOutcome, inapplicable, violation } from './fast-checker.ts';
+import { checkWithOpenTakes } from './open-takes.ts';
 
 /**
  * Decides a priority queue in O(n log n), provided that no item is inserted twice. An item must be taken at an instant
@@ -20,8 +21,12 @@ import { type FastOutcome, inapplicable, violation } from './fast-checker.ts';
 export function checkPriorityQueue(calls: CallTable, values: ValueNumbers): FastOutcome {
   const items = itemIntervals(calls, values);
   if ('kind' in items) return items;
-  if (items.mayLackTakes)
-    return inapplicable('a delete-min of unknown outcome may have taken some of the remaining items');
+  const rankOf = (item: number): number => Number(priorityOf(values.valueOf(items.valueIdOf(item))));
+  const blocking = { rankOf, boundOf: rankOf };
+  return checkWithOpenTakes('delete-min', calls, items, blocking, (taken) => checkItems(calls, values, taken));
+}
+
+function checkItems(calls: CallTable, values: ValueNumbers, items: ItemIntervals): FastOutcome {
   const entries = Array.from({ length: items.count }, (_, item): Entry => {
     return { item, priority: priorityOf(values.valueOf(items.valueIdOf(item))), takenIn: NEVER };
   });
@@ -34,7 +39,8 @@ export function checkPriorityQueue(calls: CallTable, values: ValueNumbers): Fast
       const { item } = entry;
       if (!items.isTaken(item)) continue;
       entry.takenIn = gaps.firstFrom(items.earliestTakeOf(item));
-      if (entry.takenIn < items.takeEndOf(item)) continue;
+      // A take of unknown outcome need never happen.
+      if (entry.takenIn < items.takeEndOf(item) || items.takeEndOf(item) === NEVER) continue;
       const cover = coverOf(items, items.earliestTakeOf(item), items.takeEndOf(item), (other) => gaps.isMarked(other));
       return violation('out-of-order', valuesOf([item, ...cover]), []);
     }

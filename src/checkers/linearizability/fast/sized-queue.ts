@@ -1,28 +1,33 @@
 import { partitionPoint } from '../../../support/binary-search.ts';
 import { type CallTable, NEVER, PointOrder, type ValueNumbers } from '../call-table.ts';
 import { rowsWhere } from '../sorted-rows.ts';
-import { type FastOutcome, inapplicable, violation } from './fast-checker.ts';
+import { type FastBudget, type FastOutcome, inapplicable, violation } from './fast-checker.ts';
 import { checkFifoQueue } from './fifo-queue.ts';
 import { type CallTimes, type DequeuedItem, type QueueStep, QueueSearch } from './unordered-items.ts';
 
 /** The `operations` of the spec. */
 const OPERATIONS = ['enqueue', 'dequeue', 'size'] as const;
 
-/** A call usually takes two or three states. Beyond this limit, the general search decides, within the user's budgets. */
-const MAX_STATES = { perCall: 20, spare: 200_000 };
+/** The limit for each of the many small checks that minimise a counterexample. */
+const MINIMISING_STEPS = 1_000_000;
 
 /**
  * Decides a FIFO queue with `size`, when no item is enqueued twice. Without the sizes it must pass `checkFifoQueue`.
  * The rest is a search whose states hardly depend on the order of the items, so it takes about linear time.
  */
-export function checkSizedQueue(calls: CallTable, values: ValueNumbers): FastOutcome {
+export function checkSizedQueue(
+  calls: CallTable,
+  values: ValueNumbers,
+  _initial: unknown,
+  budget: FastBudget = { stepsLeft: MINIMISING_STEPS, bytes: Infinity },
+): FastOutcome {
   const updates = rowsWhere(calls.length, (row) => OPERATIONS[calls.operationOf(row)] !== 'size');
   const plain = checkFifoQueue(calls.pick(updates), values);
   if (plain.kind === 'inapplicable') return plain;
   if (plain.kind === 'violation') return { ...plain, reads: plain.reads.map((row) => updates[row]!) };
 
   const { search, sizes } = prepareSearch(calls, values);
-  const found = search.find(MAX_STATES.perCall * calls.length + MAX_STATES.spare);
+  const found = search.find(budget);
   if (found === false && search.isComplete)
     return violation(
       'non-linearizable',

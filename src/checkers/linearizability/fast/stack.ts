@@ -4,7 +4,8 @@ import { type CallTable, NEVER, pointInGap, pointOf, PointOrder, type ValueNumbe
 import { sortedRows } from '../sorted-rows.ts';
 import { BitTree } from './bit-tree.ts';
 import { type Barriers, barriersOf, type ItemIntervals, itemIntervals } from './collection-items.ts';
-import { type FastOutcome, inapplicable, violation } from './fast-checker.ts';
+import { type FastOutcome, violation } from './fast-checker.ts';
+import { checkWithOpenTakes } from './open-takes.ts';
 
 const POP = 0;
 const EMPTY = 1;
@@ -25,7 +26,15 @@ const PUSH = 2;
 export function checkStack(calls: CallTable, values: ValueNumbers): FastOutcome {
   const items = itemIntervals(calls, values);
   if ('kind' in items) return items;
-  if (items.mayLackTakes) return inapplicable('a pop of unknown outcome may have taken some of the remaining items');
+  // An item is above those whose push had returned when its own began.
+  const blocking = {
+    rankOf: (item: number) => -items.insertStartOf(item),
+    boundOf: (item: number) => -items.insertEndOf(item),
+  };
+  return checkWithOpenTakes('pop', calls, items, blocking, (taken) => checkItems(calls, taken));
+}
+
+function checkItems(calls: CallTable, items: ItemIntervals): FastOutcome {
   const barriers = barriersOf(items, calls);
   if ('kind' in barriers) return barriers;
   const peeler = new StackPeeler(items);

@@ -12,6 +12,8 @@
 // queue has no identity. It is a cut, so its position is known. The search is just-in-time linearization that learns
 // which of the pairs its failures depend on, and ignores the others when it compares states. The method is our own.
 import { partitionPoint } from '../../../support/binary-search.ts';
+import { noteSearchSteps } from '../../core/long-search.ts';
+import type { FastBudget } from './fast-checker.ts';
 
 export interface CallTimes {
   readonly start: number;
@@ -53,6 +55,9 @@ interface Configuration {
 /** A spare enqueue is tried for only this many returns after it began, since each of its positions is another state. */
 const SPARE_RETURNS = 32;
 
+/** The measured size of a configuration, with its entry in `#visited`. */
+const STATE_BYTES = 800;
+
 export class QueueSearch {
   /** Whether a failure of the search proves that there is no order. */
   isComplete = true;
@@ -79,12 +84,12 @@ export class QueueSearch {
     }
   }
 
-  /** The calls in an order in which the sizes are right, or false if none was found. Undefined after `limit` states. */
-  find(limit: number): readonly QueueStep[] | false | undefined {
+  /** The calls in an order in which the sizes are right, or false if none was found. Undefined if the steps ran out. */
+  find(budget: FastBudget): readonly QueueStep[] | false | undefined {
     const used = { enqueue: 0, dequeue: 0 };
     const initial = { rank: 0, done: [], runs: [], pairs: [], used, call: undefined };
     const path = [{ at: initial as Configuration, tried: 0 }];
-    for (let states = 0; states < limit;) {
+    for (let states = 0; budget.stepsLeft > 0;) {
       const last = path.at(-1);
       if (last === undefined) return false;
       if (last.at.rank === this.#returns.length) return path.flatMap(({ at }) => at.call ?? []);
@@ -95,10 +100,16 @@ export class QueueSearch {
       }
       const choice = last.tried++;
       const call = pending[choice] ?? this.#spare(last.at, choice === pending.length ? 'dequeue' : 'enqueue');
-      const next = call === undefined || last.at.done.includes(call) ? undefined : this.#after(last.at, call);
+      if (call === undefined || last.at.done.includes(call)) continue;
+      budget.stepsLeft--;
+      noteSearchSteps(1);
+      const next = this.#after(last.at, call);
       if (next === undefined || !this.#visit(next)) continue;
       path.push({ at: next, tried: 0 });
-      states++;
+      if (++states * STATE_BYTES < budget.bytes) continue;
+      // Forgetting failures costs only time, and the search seldom returns to old ones.
+      this.#visited.clear();
+      states = 0;
     }
     return undefined;
   }

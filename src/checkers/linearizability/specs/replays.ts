@@ -74,21 +74,28 @@ export function replayBag(order: Iterable<Call>): Replay {
   };
 }
 
-/** Requires a known outcome for every `delete-min` in `order`. */
+/** A `delete-min` with an unknown outcome removes an item that no other `delete-min` in `order` returns. */
 export function replayPriorityQueue(order: Iterable<Call>): Replay {
   const priorities: Integer[] = [];
-  for (const { f, argument } of order) if (f === 'insert') priorities.push(priorityOf(argument));
+  const returned = new Multiset();
+  for (const { f, argument, result, known } of order) {
+    if (f === 'insert') priorities.push(priorityOf(argument));
+    else if (known) returned.add(result);
+  }
   const ranks = new Map(priorities.sort(compareIntegers).map((priority, rank) => [priority, rank]));
-  const items = new Multiset();
+  const awaited = new Multiset();
+  const spareRanks = new Multiset();
   const presentRanks = new IntHeap();
   return ({ f, argument, result, known }) => {
     if (f === 'delete-min') {
-      if (result === null) return items.size === 0;
-      return known && items.delete(result) && presentRanks.pop() === ranks.get(priorityOf(result));
+      if (!known) return spareRanks.delete(presentRanks.pop());
+      if (result === null) return presentRanks.size === 0;
+      return awaited.delete(result) && presentRanks.pop() === ranks.get(priorityOf(result));
     }
     const rank = ranks.get(priorityOf(argument))!;
     presentRanks.push(rank, rank);
-    items.add(argument);
+    if (returned.delete(argument)) awaited.add(argument);
+    else spareRanks.add(rank);
     return true;
   };
 }
