@@ -3,7 +3,7 @@
 import { EXIT_INCOMPLETE, EXIT_INTERNAL, processTerminal } from '../report/terminal.ts';
 import { refreshBuild } from '../support/fresh-build.ts';
 import { entryFile, PROGRAMS } from '../support/package-files.ts';
-import { needsHeapGuard, runHeapGuarded } from './check/heap-guard.ts';
+import { endWithGuard, needsHeapGuard, runHeapGuarded } from './check/heap-guard.ts';
 import { loadSharedScript } from './code-cache.ts';
 
 const argv = process.argv.slice(2);
@@ -11,6 +11,7 @@ try {
   refreshBuild();
   if (needsHeapGuard(argv)) process.exitCode = await runHeapGuarded(argv, processTerminal());
   else {
+    endWithGuard();
     const saveCompiledCode = loadSharedScript();
     await import(entryFile(PROGRAMS.commandStart).href);
     // Only after a check has given a verdict have the functions of the next one been compiled.

@@ -1,4 +1,5 @@
 import { statSync } from 'node:fs';
+import { requireFreeHeap } from '../support/heap.ts';
 import { type Columns, ColumnsBuilder } from './columns.ts';
 import { isNemesis } from './fault-names.ts';
 import { HistoryError, locate } from './history-error.ts';
@@ -11,11 +12,13 @@ import { type LineFormat, LineSkipper, RowReader } from './rows.ts';
 import { locateInReport } from './run-folder.ts';
 import { openSource, type Source, sourceName } from './source.ts';
 
+const ENTRIES_PER_HEAP_CHECK = 1024;
+
 /**
  * Reads a history from a file, a stream, or the folder of an etcd robustness report.
  *
  * @throws HistoryError with file, line and field, for the first error: bytes that do not match the format, a field that
- * violates the schema, or operations that contradict each other
+ * violates the schema, or operations that contradict each other; RangeError if the history would fill Node's heap
  *
  * @example
  * ```ts
@@ -27,7 +30,9 @@ import { openSource, type Source, sourceName } from './source.ts';
  */
 export async function readHistory(source: Source, options: ReadOptions = {}): Promise<History> {
   const operations: Operation[] = [];
-  const { hasRealTime } = await readOperations(source, options, (operation) => operations.push(operation));
+  const { hasRealTime } = await readOperations(source, options, (operation) => {
+    if (operations.push(operation) % ENTRIES_PER_HEAP_CHECK === 0) requireFreeHeap();
+  });
   // Don't check the times again: the intake has already done so, with line numbers in its errors.
   return new History(operations, { approximateTime: true, hasRealTime });
 }

@@ -1,7 +1,8 @@
-import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { entryFile, packageFile } from '../../src/support/package-files.ts';
+import { calls, jsonLinesOf } from '../helpers/calls.ts';
 import { runBuiltCli } from '../helpers/run-built-cli.ts';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';
 
@@ -42,7 +43,25 @@ test("the harness's own frames show their .ts file and line", async () => {
   });
   const [, file, line] = /(src\/report\/terminal\.ts):(\d+):\d+/.exec(err)!;
   expect(readFileSync(packageFile(file!), 'utf8').split('\n')[Number(line) - 1]).toContain('stream.write(');
-  expect(err).not.toMatch(/\/dist\/\S+\.js:/);
+  expect(err).not.toMatch(/\/dist\/\S+\.c?js:/);
+});
+
+test('a short check saves its compiled code, which the next one uses, and a damaged cache does no harm', async () => {
+  const cwd = temporaryFolder();
+  writeFileSync(join(cwd, 'history.jsonl'), jsonLinesOf(calls('write 1', 'read → 1')));
+  const folder = join(cwd, 'capcheck/compiled');
+  const check = async () => {
+    const args = ['check', 'history.jsonl', '--workload', 'register'];
+    expect((await runBuiltCli(args, { cwd, env: { XDG_CACHE_HOME: cwd } })).code).toBe(0);
+    return readdirSync(folder).map((name) => ({ name, written: statSync(join(folder, name)).mtimeMs }));
+  };
+  const first = await check();
+  expect(first).toHaveLength(1);
+  expect(await check()).toEqual(first);
+
+  writeFileSync(join(folder, first[0]!.name), 'damaged');
+  await check();
+  expect(statSync(join(folder, first[0]!.name)).size).toBeGreaterThan(100_000);
 });
 
 test('a reference system has an entry point, so that a command can load it alone', () => {

@@ -1,4 +1,5 @@
-import { spawnSync } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -34,4 +35,59 @@ test('a check that fits keeps its output and exit code', () => {
     status: 254,
     stderr: expect.stringContaining('unknown operation') as unknown,
   });
+});
+
+const COMMAND = fileURLToPath(entryFile(PROGRAMS.command));
+
+/** A history whose values take far more heap than text. */
+function largeFile(): string {
+  const file = join(temporaryFolder(), 'history.jsonl');
+  const lines = Array.from({ length: 40_000 }, (_, i) => `add [${i}${',{}'.repeat(30)}]`);
+  writeFileSync(file, lines.map((line) => jsonLinesOf(calls(line))).join(''));
+  return file;
+}
+
+test.each([
+  ['standard input', 'cat "$2" | "$0" --max-old-space-size=32 "$1" check - --workload set'],
+  ['a substituted pipe', '"$0" --max-old-space-size=32 "$1" check /dev/fd/5 --workload set 5< <(cat "$2")'],
+  ['a followed file', '"$0" --max-old-space-size=32 "$1" check "$2" --follow --idle-timeout 1s --workload set'],
+])('a check of %s that fills the heap is unknown', (_, script) => {
+  const { status, stdout } = spawnSync('bash', ['-c', script, process.execPath, COMMAND, largeFile()], {
+    encoding: 'utf8',
+  });
+  expect([status, stdout]).toEqual([2, expect.stringMatching(/^unknown: .*--max-old-space-size/)]);
+});
+
+test('readHistory throws an error that a program can catch', () => {
+  const program = `const { readHistory } = await import(${JSON.stringify(entryFile('api/index'))});
+    await readHistory(${JSON.stringify(largeFile())}).catch(({ message }) => console.log(message));`;
+  const args = ['--max-old-space-size=64', '--input-type=module', '--eval', program];
+  expect(spawnSync(process.execPath, args, { encoding: 'utf8' })).toMatchObject({
+    status: 0,
+    stdout: expect.stringContaining('--max-old-space-size'),
+  });
+});
+
+/** Follows a short file in a process group of its own, as a shell would. */
+async function follow() {
+  const file = join(temporaryFolder(), 'history.jsonl');
+  writeFileSync(file, jsonLinesOf(calls('write 1')));
+  const child = spawn(process.execPath, [COMMAND, 'check', file, '--follow', '--spec', 'register'], { detached: true });
+  await once(child.stderr, 'data');
+  return child;
+}
+
+test('Ctrl-C, which reaches a whole process group, still gets a report', async () => {
+  const child = await follow();
+  const [out, exit] = [child.stdout.toArray(), once(child, 'exit')];
+  process.kill(-child.pid!, 'SIGINT');
+  expect((await out).join('')).toContain('was interrupted');
+  expect(await exit).toEqual([130, null]);
+});
+
+test('no process stays behind if the command is killed', async () => {
+  const child = await follow();
+  child.kill('SIGKILL');
+  // Standard output ends only when the guarded process has ended too.
+  expect(await child.stdout.toArray()).toEqual([]);
 });
