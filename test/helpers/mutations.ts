@@ -30,7 +30,7 @@ export async function expectDetection(history: History, { guarantee, isAnomaly, 
   const positions = at(history);
   expect(positions.length).toBeGreaterThan(2);
   const clean = checkClaim(history, { guarantees: guaranteesNamed(guarantee), tradeoffs: [] });
-  expect(clean.verdict).not.toBe('violated');
+  expect(clean.verdict).toBe('holds');
   await fc.assert(
     fc.property(fc.constantFrom(...positions), (position) => {
       const lines = apply(history.operations, position).map((line, index) => ({ ...line, index }));

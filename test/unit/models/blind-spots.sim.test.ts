@@ -60,7 +60,7 @@ test('some runs of stripe have no charges in the second half', () => {
 
 test.each(['spanner', 'stripe', 'inventory'])('answers of %s name a lease that was claimed, and its time', (system) => {
   const { history } = simulate(plansOf(system)[0]!);
-  expect(checkLeaseDisjointness(history).verdict).not.toBe('violated');
+  expect(checkLeaseDisjointness(history).verdict).toBe('holds');
   // If every lease had ended when the run began, each answer that names one would be too late.
   const shortened = history.operations.map((operation) =>
     operation.f === 'lease' ? { ...operation, value: { ...(operation.value as object), until: 0 } } : operation,

@@ -38,7 +38,7 @@ function synodWith(faultModel: NonNullable<ClaimDefinition['faultModel']>): Syst
 test.each(ALL_SYSTEMS)('$name holds, and its saved case repeats the run without the ambush', (system) => {
   for (const seed of seedsUpTo(scaled(3))) {
     const checked = simulatePlan(system, ambushOf(system, seed, 'ambush'));
-    expect(checked.result.claimResult.verdict).not.toBe('violated');
+    expect(checked.result.claimResult.verdict).toBe('holds');
     const { plan } = validateCase([system], 'case', JSON.parse(JSON.stringify(caseOf(system, checked))));
     expect(plan.ambush).toBeUndefined();
     expect(simulate(system, plan, { trace: true }).digest).toBe(checked.run.digest);

@@ -71,7 +71,7 @@ test.each([
     const preset = 'partition-2016';
     const plan = drawPlan({ system, variant: null, seed, preset, outsideFaultModel: null, operations: 200 });
     const { claimResult } = simulatePlan(plan).result;
-    expect(claimResult.verdict).not.toBe('violated');
+    expect(claimResult.verdict).toBe('holds');
     return claimResult.availabilityCost;
   });
   const refused = costs.map(({ minorityOperations, minorityAnswered }) => minorityOperations - minorityAnswered);

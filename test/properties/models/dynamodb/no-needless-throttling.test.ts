@@ -67,7 +67,7 @@ test('a server that keeps to its bucket is never accused', async () => {
     fc.property(fc.array(asked, { minLength: 15, maxLength: 40 }), (writes) => {
       const verdict = checkNoNeedlessThrottling(historyOf(writes, PER_SECOND, PER_SECOND));
       throttled += verdict.exercised['throttled'] ?? 0;
-      expect(verdict.verdict).not.toBe('violated');
+      expect(verdict.verdict).toBe('holds');
     }),
     { numRuns: scaled(1000) },
   );

@@ -113,6 +113,6 @@ test('availability is not expected of servers that a custom fault has stopped, a
   };
   const { verdict, availabilityCost } = run({ ...outage, serverState: 'down' });
   expect(availabilityCost.answered).toBeLessThan(availabilityCost.operations);
-  expect(verdict).not.toBe('violated');
+  expect(verdict).toBe('vacuous');
   expect(() => run(outage)).toThrow(/custom-outage stopped n1; add `serverState: 'down'`/);
 });

@@ -40,7 +40,7 @@ test('both halves of a split partition are split again, and outlast a loss of po
   const { run, result } = simulatePlan(planOf('dynamodb', { ...ROOMY, leaseMicros: 720_000 }, steps, [outage]));
   const splits = run.history.observations('partition-split').filter(({ process }) => targets.includes(String(process)));
   expect(splits.map(({ value }) => (value as { at: string }).at).sort()).toEqual(['b', 'c', 'd']);
-  expect(result.claimResult.verdict).not.toBe('violated');
+  expect(result.claimResult.verdict).toBe('holds');
 });
 
 test('a deleted item leaves the table and the index of both regions', () => {
@@ -57,7 +57,7 @@ test('a deleted item leaves the table and the index of both regions', () => {
   const { run, result } = simulatePlan(planOf('dynamodb', ROOMY, steps));
   const found = { ...group, items: [['cart', 2 * GROUPS]] };
   expect(run.history.of('query').map(({ completion }) => completion?.value)).toEqual([found, found]);
-  expect(result.claimResult.verdict).not.toBe('violated');
+  expect(result.claimResult.verdict).toBe('holds');
 });
 
 test('the SDK stops retrying when its quota is used up', () => {

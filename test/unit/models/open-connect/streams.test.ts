@@ -18,7 +18,7 @@ function crash(atMicros: number, ...targets: string[]): Fault {
 /** The streams of a run in which all guarantees hold. */
 function streamsOf(steps: readonly Step[], ...faults: Fault[]): readonly Stream[] {
   const { run, result } = simulatePlan(planOf('open-connect', {}, steps, faults));
-  expect(result.claimResult.verdict).not.toBe('violated');
+  expect(result.claimResult.verdict).toBe('holds');
   return readStreams(run.history);
 }
 

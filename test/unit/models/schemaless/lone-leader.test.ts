@@ -37,5 +37,5 @@ test('a leader without followers commits its term after a restart, although no w
     { kind: 'power-loss', id: 1, atMicros: 20_000, durationMicros: 10_000, targets: ['cells-2a'] },
   ] as const;
   const { result } = simulatePlan({ ...plan, topology: { servers, clients: [] }, operations: [], faults });
-  expect(result.claimResult.verdict).not.toBe('violated');
+  expect(result.claimResult.verdict).toBe('holds');
 });

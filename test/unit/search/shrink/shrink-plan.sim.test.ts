@@ -36,7 +36,7 @@ test('reduces hundreds of faults and operations to one of each, with the same fa
   expect(plan.operations.length).toBeLessThanOrEqual(2);
   expect(findAnomaly(simulatePlan(plan).result.claimResult, SIGNATURE)).toBeDefined();
   const correct = simulatePlan({ ...plan, variant: null }).result.claimResult;
-  expect(correct.verdict).not.toBe('violated');
+  expect(correct.verdict).toBe('holds');
 });
 
 test('is minimal: removing any fault or operation removes the failure', async () => {

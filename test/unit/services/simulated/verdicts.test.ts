@@ -65,7 +65,7 @@ test('recovery is checked with every workload, and accepts rejections in any wor
   const recoveryAfter = (type: Operation['type']) =>
     verdictsOf(lock(), [acquire, ...times(12, ['acquire', 'b', type, 'busy'])], FINAL)[1]!.verdict;
   expect(recoveryAfter('info')).toBe('violated');
-  expect(recoveryAfter('fail')).not.toBe('violated');
+  expect(recoveryAfter('fail')).toBe('vacuous');
 });
 
 test('recovery alone does not make a run pass', () => {

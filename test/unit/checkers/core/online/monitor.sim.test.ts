@@ -107,7 +107,7 @@ describe('an object with too many possible orders', () => {
     const monitor = createMonitor({ spec: 'fifo-queue' });
     for (const operation of historyOf(...enqueues, ...dequeues).operations) monitor.add(operation);
     expect(monitor.warning).toContain('stay in memory, because they have too many possible orders');
-    expect(monitor.end().verdict).toBe('holds');
+    expect(monitor.end().verdict).toBe(name === 'a register that only fails' ? 'vacuous' : 'holds');
   });
 
   test.each([1, Infinity])('has its violation found, with a check every %s entries', (checkEvery) => {
@@ -159,7 +159,7 @@ describe('memory', () => {
       // The request, and the invocation of the first read that listed it.
       3,
     ],
-  ])('%s keeps only its state and a window', async (_, { online }, round, permanent) => {
+  ])('%s keeps only its state and a window', async (name, { online }, round, permanent) => {
     const monitor = new OperationMonitor(online!.start(), 8);
     // Only the monitor gets the copies. V8 can keep the history itself alive, while it optimizes code that has used it.
     const entries = historyOf(...times(ROUNDS, round)).operations.map((operation) => {
@@ -171,6 +171,6 @@ describe('memory', () => {
     collectGarbage();
     const kept = entries.filter((entry) => entry.deref() !== undefined).length;
     expect(kept).toBeLessThan(permanent * ROUNDS + 50);
-    expect(monitor.end().verdict).not.toBe('violated');
+    expect(monitor.end().verdict).toBe('holds');
   });
 });

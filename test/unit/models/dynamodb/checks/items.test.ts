@@ -35,7 +35,7 @@ test('plain appends are ordered with transactions, and a repeated transaction ha
     recording.perform(2, 'txn', [['r', 'x', null]], [['r', 'x', list]]);
     return STRICT_SERIALIZABILITY.check(recording.history()).verdict;
   };
-  expect(read(1, 2)).not.toBe('violated');
+  expect(read(1, 2)).toBe('holds');
   for (const list of [[1], [2], [2, 1], [1, 2, 1]]) expect(read(...list)).toBe('violated');
 });
 
