@@ -226,7 +226,7 @@ function mentions(view: CaseView, all: readonly TracedStep[]): (step: TracedStep
     (name) => Number.isNaN(Number(name)) || (Number(name) >= 10 && view.isCited(name)),
   );
   const patterns = (entries ?? names.slice(0, MAX_NAMES)).map(
-    (name) => new RegExp(`(?<![\\w.-])${name.replaceAll(/\W/g, '\\$&')}(?![\\w.-])`),
+    (name) => new RegExp(`(?<![\\w.-])${RegExp.escape(name)}(?![\\w.-])`),
   );
   const contents = [...new Set(all.map(({ content }) => content))];
   const strengths = new Map<string, number>();

@@ -137,7 +137,7 @@ class QueueInUse {
   constructor(layout: JobQueue, prefix: string) {
     const { name, jobs = [], records = [], workerKeys = [] } = layout;
     const patternOf = (table: string): RegExp =>
-      new RegExp(`^${(prefix + table).replaceAll(/[^\w*]/g, '\\$&').replaceAll('*', '.*')}$`, 's');
+      new RegExp(`^${RegExp.escape(prefix + table).replaceAll('\\*', '.*')}$`, 's');
     this.layout = layout;
     this.prefix = prefix;
     this.label = /([^:*]+)[:._]$/.exec(prefix)?.[1] ?? name;
