@@ -44,6 +44,16 @@ jobs:
         with:
           node-version: '26'
           cache: npm
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+      - name: Install GCC 16, since Ubuntu's compiler lacks C23
+        run: |
+          micromamba create --quiet --yes --prefix "$RUNNER_TEMP/gcc" --channel conda-forge gcc_impl_linux-64=16 gxx_impl_linux-64=16
+          for compiler in cc c++; do
+            printf '#!/bin/sh\nexec %s --sysroot=/ "$@"\n' "$RUNNER_TEMP/gcc/bin/x86_64-conda-linux-gnu-$compiler" |
+              sudo install /dev/stdin "/usr/local/bin/$compiler"
+          done
       - name: Allow the user namespaces in which real stores run
         run: sudo sysctl --write kernel.apparmor_restrict_unprivileged_userns=0
       - if: env.MODE != ''
