@@ -31,7 +31,7 @@ export const registerSpec: Spec = {
   returnsNothing: ['write', 'cas'],
   minCallsToFail: exceptFor('write'),
   initial: null,
-  fast: checkRegister,
+  fast: (calls, values, initial) => checkRegister(calls, values, initial),
   values: registerValues,
   step: stepRegister,
 };
