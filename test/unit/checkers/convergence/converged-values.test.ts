@@ -186,6 +186,11 @@ describe('sets', () => {
       ['add 1', '3: add 1', '1: remove 1', '2: remove 1', '1: read → [1]', '2: read → [1]', 'read final → []'],
       'holds',
     ],
+    [
+      'a replica that lacks the element for a while has not seen a removal that came before the addition',
+      ['1: remove 1', 'add 1', 'read → []', 'read final → [1]'],
+      'holds',
+    ],
     ['an element was only removed', ['add 1', 'remove 2', 'read final → [1,2]'], 'violated unwritten-value'],
   ])('%s', (_, lines, expected) => {
     expect(summary(addWins, calls(...lines))).toBe(expected);
