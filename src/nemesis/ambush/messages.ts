@@ -9,6 +9,8 @@ import { drawMicros, isBetweenServers, MAX_STRIKE_MICROS, type Scene, serversOf,
 const MEMORY = 3;
 /** Long enough for the newer message to arrive first. */
 const MAX_ECHO_DELAY_MICROS = 2_000;
+/** A protocol with few kinds of message needs them all, and would otherwise get nothing done in a whole run. */
+const BLACKOUT_GAP_MICROS = 500_000;
 
 /**
  * Old messages return when they are most confusing: next to a newer one of their kind, in place of the answer to a new
@@ -92,12 +94,13 @@ export const unevenLinks: Tactic = (scene, random) => {
  */
 export const blackouts: Tactic = (scene, random) => {
   const perSecond = random.pick([1, 4]);
-  let last: number | undefined;
+  let nextMicros = 0;
   return (event) => {
-    if (event.to === undefined || scene.isPending(last) || !scene.picks(random, perSecond, 25)) return;
+    if (event.to === undefined || scene.nowMicros < nextMicros || !scene.picks(random, perSecond, 25)) return;
     const targets = random.percent(60) ? scene.targetsOf('lost-message') : random.shuffle(serversOf(event)).slice(0, 1);
     const durationMicros = random.between(500_000, MAX_STRIKE_MICROS);
-    last = scene.strike({ kind: 'lost-message', targets, isOnAllLinks: true, durationMicros });
+    if (scene.strike({ kind: 'lost-message', targets, isOnAllLinks: true, durationMicros }) !== undefined)
+      nextMicros = scene.nowMicros + durationMicros + BLACKOUT_GAP_MICROS;
   };
 };
 

@@ -14,9 +14,7 @@ test('the tutorial begins with the example', () => {
 
 test('the example is linearizable under faults', () => {
   const results = SEEDS.map((seed) => simulatePlan(REGISTER, drawPlan(REGISTER, { seed })).result);
-  const others = results.map(({ claimResult }) => claimResult.verdict).filter((verdict) => verdict !== 'holds');
-  // A single run may have no occasion to test the claim.
-  expect([[], ['vacuous']]).toContainEqual(others);
+  expect(new Set(results.map(({ claimResult }) => claimResult.verdict))).toEqual(new Set(['holds']));
   expect(results.flatMap(({ faults }) => faults)).toEqual(expect.arrayContaining(['partition', 'power-loss', 'loss']));
 });
 
