@@ -46,7 +46,7 @@ function drawStyle(random: Random, servers: number) {
     /** Of the elections: all other servers restart at once, and must remember their votes. */
     amnesia: random.stream('amnesia').pick([0, 0, 40]),
     /** Of a follower's first writes of each kind under a new leader: it crashes, and the reign ends. */
-    interrupt: random.stream('interrupt').pick([0, 0, 20]),
+    interrupt: random.stream('interrupt').pick([0, 20]),
   };
 }
 
