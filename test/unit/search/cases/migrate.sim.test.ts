@@ -14,11 +14,14 @@ import { temporaryFolder } from '../../../helpers/temporary-folder.ts';
 
 const STORED = fileURLToPath(new URL('../../../fixtures/stored', import.meta.url));
 const REGISTER = ['--module', join(STORED, 'register.ts')];
-const RELEASES = ['1.0.0', '1.2.0', '1.3.0'];
+const RELEASES = ['1.0.0', '1.2.0', '1.3.0', '1.4.0'];
+/** The releases that stored campaigns, shards and runs too. */
+const LATER = RELEASES.slice(2);
 const SHRUNK: Readonly<Record<string, string>> = {
   '1.0.0': 'register-selective-loss-67.shrunk',
   '1.2.0': 'register-musical-chairs-17.shrunk',
   '1.3.0': 'register-ambush-39.shrunk',
+  '1.4.0': 'register-ambush-2.shrunk',
 };
 
 const stored = (path: string): string => join(STORED, path);
@@ -65,7 +68,7 @@ describe('a case', () => {
     expect(textOf(STORED, path)).toBe(before);
   });
 
-  test.each([...RELEASES.map((release) => `${release}/explained.json`), shrunkCase('1.3.0')])(
+  test.each([...RELEASES.map((release) => `${release}/explained.json`), ...LATER.map(shrunkCase)])(
     '%s keeps its plan, and fails at once',
     async (path) => {
       expect(readCaseFile(stored(path))).toEqual(JSON.parse(textOf(STORED, path)));
@@ -240,23 +243,23 @@ test('results that cannot be read are kept before they are replaced', async () =
   expect(textOf(/its contents are kept in (.*)\.$/m.exec(err)![1]!)).toBe(damaged);
 });
 
-test('the results of a campaign make a report', async () => {
-  const folder = copyOf('1.3.0/campaign');
+test.each(LATER)('the results of a campaign of release %s make a report', async (release) => {
+  const folder = copyOf(`${release}/campaign`);
   expect(readResults(join(folder, 'campaign.jsonl')).results.map(({ seed }) => seed)).toEqual([1, 2]);
   expect(await runCliHere('report', folder, ...REGISTER)).toMatchObject({ code: 0 });
 });
 
 describe('the shards of a campaign', () => {
-  test('are merged', async () => {
+  test.each(LATER)('are merged: %s', async (release) => {
     const { code, out, err } = await runCliHere(
       'merge',
-      stored('1.3.0/campaign'),
+      stored(`${release}/campaign`),
       ...REGISTER,
       '--out',
       temporaryFolder(),
     );
     expect([code, out]).toEqual([0, expect.stringContaining('register: holds (2 runs')]);
-    expect(err).toContain('from code version 1.3.0+');
+    expect(err).toContain(`from code version ${release}+`);
   });
 
   test('are not merged with those of another version', async () => {
@@ -290,8 +293,8 @@ test('a journal is resumed by the code that wrote it, and set aside by other cod
 });
 
 describe('an atomicity test', () => {
-  test('has a saved run that is checked again', async () => {
-    const { code, out } = await runCliHere('check', stored('1.3.0/run'), '--module', stored('counter.ts'));
+  test.each(LATER)('has a saved run that is checked again: %s', async (release) => {
+    const { code, out } = await runCliHere('check', stored(`${release}/run`), '--module', stored('counter.ts'));
     expect(out).toContain('lost update in count');
     expect(code).toBe(1);
   });
@@ -303,13 +306,13 @@ describe('an atomicity test', () => {
     expect(shard!.run.plan.shard).toEqual({ index: 1, of: 1 });
   });
 
-  test('has a shard that is merged', async () => {
+  test.each(LATER)('has a shard that is merged: %s', async (release) => {
     const flags = ['--module', stored('counter.ts'), '--out', temporaryFolder()];
-    const { code, out } = await runCliHere('merge', stored('1.3.0/shard-1-of-1.json'), ...flags);
+    const { code, out } = await runCliHere('merge', stored(`${release}/shard-1-of-1.json`), ...flags);
     expect([code, out]).toEqual([1, expect.stringContaining('add + add: lost update in count')]);
   });
 
-  test.each(['1.0.0', '1.3.0'])('passes with the baseline of release %s', async (release) => {
+  test.each(['1.0.0', ...LATER])('passes with the baseline of release %s', async (release) => {
     const folder = project('counter.ts', 'counter-server.mjs', `${release}/counter.baseline.json`);
     expect(await runCliHere('run', join(folder, 'counter.ts'), '--out', folder)).toMatchObject({ code: 0 });
   });
