@@ -107,7 +107,7 @@ describe('an object with too many possible orders', () => {
     const monitor = createMonitor({ spec: 'fifo-queue' });
     for (const operation of historyOf(...enqueues, ...dequeues).operations) monitor.add(operation);
     expect(monitor.warning).toContain('stay in memory, because they have too many possible orders');
-    expect(monitor.end().verdict).toBe(name === 'a register that only fails' ? 'vacuous' : 'holds');
+    expect(monitor.end().verdict).toBe('holds');
   });
 
   test.each([1, Infinity])('has its violation found, with a check every %s entries', (checkEvery) => {
@@ -171,6 +171,6 @@ describe('memory', () => {
     collectGarbage();
     const kept = entries.filter((entry) => entry.deref() !== undefined).length;
     expect(kept).toBeLessThan(permanent * ROUNDS + 50);
-    expect(monitor.end().verdict).toBe('holds');
+    expect(monitor.end().verdict).toBe(name === 'a register that only fails' ? 'vacuous' : 'holds');
   });
 });
