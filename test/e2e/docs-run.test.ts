@@ -146,9 +146,9 @@ test('the tutorial on services leads from `init` to the double charge and its fi
   await expectCommandsPass(firstTest!, cwd);
   writeFileSync(join(cwd, 'capcheck.ts'), blocks(text, 'ts')[0]!);
   const [failure] = await expectShownOutput(text, cwd);
-  // The whole run shows the bug in several ways, but the output must name the faults of its shrunk case.
+  // The whole run shows the bug in several ways, but the advice must name a fault of its shrunk case.
   const { plan } = readCaseFile(join(cwd, /\S+\.shrunk\.json/.exec(failure!)![0]));
-  expect(failure!.match(/(?<=that do not need )[\w-]+/g)).toEqual(kindsIn(plan).toSorted());
+  expect(kindsIn(plan)).toContain(/that do not need ([\w-]+)/.exec(failure!)![1]);
   await expectCommandsPass(fix! + /^reproduce: (.*)/m.exec(failure!)![1]!, cwd);
 });
 

@@ -14,14 +14,14 @@ import { DEFAULT_CONFIG, readConfig } from './servers/config.ts';
 import type { Seed } from './servers/membership.ts';
 import { DynamoServer } from './servers/server.ts';
 import { VARIANTS } from './variants.ts';
-import { drawTopology, PHASES, WORKLOAD } from './workload.ts';
+import { drawTopology, PHASES, SERVER_COUNT, WORKLOAD } from './workload.ts';
 
 /** The range of each setting that the claim covers. Background tasks must run often enough to meet the claimed recovery time. */
 const SETTING_RANGES: SettingRanges = {
-  replicas: [2, 9],
-  readQuorum: [1, 9],
+  replicas: [2, SERVER_COUNT],
+  readQuorum: [1, SERVER_COUNT],
   // A write that only one server has would not survive the loss of its disk.
-  writeQuorum: [2, 9],
+  writeQuorum: [2, SERVER_COUNT],
   virtualNodes: [1, 1_000],
   replicaTimeoutMicros: [8_000, 500_000],
   tryTimeoutMicros: [30_000, 2_000_000],
@@ -88,7 +88,9 @@ export const DYNAMO: DefinedSystem = defineSystem({
 
 function supports({ topology: { servers }, settings }: Cluster): true | string {
   const { replicas, readQuorum, writeQuorum } = readConfig(settings);
+  if (replicas > SERVER_COUNT) return `${replicas} replicas don't fit on ${SERVER_COUNT} servers`;
   const quorum = Math.max(readQuorum, writeQuorum);
+  // A shrunk cluster may have fewer servers than replicas.
   const copies = Math.min(replicas, servers.length);
   return quorum <= copies || `a quorum of ${quorum} exceeds the number of replicas, which is ${copies}`;
 }

@@ -16,8 +16,10 @@ import { VOCABULARY } from './operations.ts';
 import { OPERATOR } from './clients/operator.ts';
 
 /** Generates a ring of six servers that all have the same role. */
+export const SERVER_COUNT = 6;
+
 export function drawTopology(random: Random): Topology {
-  return drawRingTopology(random, 6);
+  return drawRingTopology(random, SERVER_COUNT);
 }
 
 export const PHASES: Phases = phasesOf({

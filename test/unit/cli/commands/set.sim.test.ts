@@ -20,7 +20,7 @@ describe('a comparison of write quorums', () => {
     expect(compared.code).toBe(1);
     expect(compared.out).toContain('the same workloads and faults in 10 runs (long-partition and everything)');
     expect(compared.out).toMatch(/^writeQuorum=1 [^↑↓]* violated\nwriteQuorum=3 .* ms ↑ .* holds$/m);
-    expect(compared.out).toContain('The claim covers writeQuorum from 2 to 9, not 1.');
+    expect(compared.out).toContain('The claim covers writeQuorum from 2 to 6, not 1.');
     expect(compared.out).toMatch(/writeQuorum=1 violated second-copy in \d+ runs:\n.*loss of one disk would lose it/);
   });
 
@@ -86,5 +86,5 @@ test.each([
 });
 
 test('`list` shows the settings', async () => {
-  expect((await runCliHere('list', 'dynamo')).out).toMatch(/Settings \(--set\).*\n.*\n +readQuorum +2 +1 to 9\n/);
+  expect((await runCliHere('list', 'dynamo')).out).toMatch(/Settings \(--set\).*\n.*\n +readQuorum +2 +1 to 6\n/);
 });

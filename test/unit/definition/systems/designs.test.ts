@@ -30,7 +30,7 @@ test('any other text is the name of a system', () => {
 });
 
 test('the settings include those that are drawn, and the mechanisms that are numbers or switches', () => {
-  expect(listSettings(dynamo)).toContainEqual({ name: 'writeQuorum', type: 'number', usual: [2], covered: [2, 9] });
+  expect(listSettings(dynamo)).toContainEqual({ name: 'writeQuorum', type: 'number', usual: [2], covered: [2, 6] });
   expect(listSettings(kafka)).toContainEqual({ name: 'acksAll', type: 'boolean', usual: [true], covered: undefined });
   expect(listSettings(systemNamed(SYSTEMS, 'spanner')).map(({ name }) => name)).not.toContain('leapSecond');
 });

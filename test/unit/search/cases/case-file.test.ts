@@ -87,7 +87,7 @@ describe('an invalid case', () => {
 
   test('reports a setting that is invalid for its system', () => {
     expect(problemWith(planned({ settings: { ...original.plan.settings, replicas: 0 } }))).toBe(
-      'CaseError: FILE: setting replicas of dynamo must be an integer from 2 to 9, not 0.',
+      'CaseError: FILE: setting replicas of dynamo must be an integer from 2 to 6, not 0.',
     );
   });
 
