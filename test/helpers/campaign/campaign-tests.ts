@@ -9,7 +9,7 @@ import { REDIS_PASSWORD } from './redis-server.ts';
 const CANARY = 'dynamo/equal-clocks-concurrent';
 
 /** Twelve runs of a correct system, twelve of one that fails, and twelve of the canary. */
-export const SETTING: readonly string[] = ['dynamo', '--faults', 'everything', '--seeds', '1..12', '--ops', '60'];
+export const SETTING: readonly string[] = ['dynamo', '--faults', 'everything', '--seeds', '1..12', '--ops', '80'];
 export const CAMPAIGN: readonly string[] = [...SETTING, '--canary', CANARY];
 export const FAILING: readonly string[] = [
   'dynamo',
