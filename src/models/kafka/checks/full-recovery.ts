@@ -65,9 +65,11 @@ const IN_SYNC = {
  * a fault.
  */
 function checkLeaders(history: History, findings: Findings): number {
-  const healed = history.nemesis().find(({ f }) => f === 'heal')?.index;
+  const heal = history.nemesis().find(({ f }) => f === 'heal');
   const final = finalPhaseStart(history);
-  if (healed === undefined || final === undefined) return 0;
+  if (heal === undefined || final === undefined) return 0;
+  // Only changes are reported. A state from before the heal counts if it lasts long enough for the last faults to show.
+  const halfwayNanos = (heal.time + (history.operations[final] ?? history.operations.at(-1)!).time) / 2;
   const reports = history
     .observations('in-sync-replicas')
     .filter(({ index }) => index < final)
@@ -76,8 +78,10 @@ function checkLeaders(history: History, findings: Findings): number {
   for (const [partition, all] of byPartition) {
     // Pick the report with the highest epoch. A replaced leader may learn of its election late, and report after its
     // successor.
-    const last = all.reduce((latest, state) => (state.epoch < latest.epoch ? latest : state));
-    const sinceHeal = all.filter((state) => state.report.index > healed || state === last);
+    const byEpoch = all.toSorted((a, b) => a.epoch - b.epoch);
+    const last = byEpoch.at(-1)!;
+    const halfway = byEpoch.findLast(({ report }) => report.time <= halfwayNanos);
+    const sinceHeal = all.filter((state) => state.report.index > heal.index || state === halfway);
     const complete = sinceHeal.filter(({ inSync, replicas }) => inSync.length === replicas.length);
     if (complete.some(({ report, replicas }) => report.process === replicas[0])) continue;
     const { report, inSync, replicas } = last;

@@ -23,6 +23,13 @@ test('a partition must become complete under its preferred leader after the heal
   expect(verdictOf(led(healthy(), 's2', ['s2', 's3']).heal(['s2', 's3']).final())).toBe('vacuous');
 });
 
+test('a partition that was complete at the heal may fall out of sync late, but not at once', () => {
+  const fallsOut = (before: number, after: number): string =>
+    verdictOf(led(healthy().heal().wait(before), 's1', ['s1', 's2']).wait(after).final());
+  expect(fallsOut(8_000, 2)).toBe('holds');
+  expect(fallsOut(2, 8_000)).toBe('violated under-replicated');
+});
+
 test('workers that have final rounds must reach every acknowledged record', () => {
   const sent = (): Recording => healthy().perform(0, 'send', [['send', 'p', 1]], [['send', 'p', [1, 1]]]);
   const lastRound = (result: unknown): Recording =>
