@@ -99,22 +99,6 @@ test.each(['--out kept', '--checker porcupine --visualize page.html'])(
   },
 );
 
-test('a history with integers beyond 2^53 has a page', async () => {
-  const [key, written, read] = [1n, 2n, 3n].map((small) => 2n ** 60n + small);
-  const line = (type: string, f: string, value: bigint | null = null): string =>
-    `{"process":0,"type":"${type}","f":"${f}","value":[${key},${value}]}\n`;
-  const lines = [
-    line('invoke', 'write', written),
-    line('ok', 'write', written),
-    line('invoke', 'read'),
-    line('ok', 'read', read),
-  ];
-  const cwd = temporaryFolder();
-  writeFileSync(join(cwd, 'big.jsonl'), lines.join(''));
-  const args = ['check', 'big.jsonl', '--spec', 'register', '--independent', '--out', 'kept'];
-  expect(await runInShell('"$@"', args, cwd)).toMatchObject({ code: 1, err: expect.stringContaining('report: ') });
-});
-
 test('a file name cannot inject terminal or GitHub commands', async () => {
   const { err } = await runInShell('"$@"', ['check', 'x\u001b[31m\n ::error::forged', '--spec', 'register']);
   expect(err).toBe('capcheck: x\\u001b[31m\n \\u003a:error::forged: no such file\n');

@@ -15,7 +15,7 @@ const DEAD_NODE_SEEDS = 12;
 /** These guarantees need a fault that outlasts a failover or a lease, and `everything` has mostly short ones. */
 const OF_LASTING_FAULTS = ['majority-serves', 'dependencies-suffice', 'minority-refuses'];
 /** These need one fault among many, such as the loss of a whole region, so a tenth of the runs is enough. */
-const OF_ONE_FAULT = ['timely-evacuation', 'regional-refusal', 'consistent-prefix'];
+const OF_ONE_FAULT = ['timely-evacuation', 'regional-refusal', 'regional-availability', 'consistent-prefix'];
 /** The small sample can fall below a third by chance; then this one decides. */
 const MANY_SEEDS = 300;
 /** Any change to a model changes all of its runs, and a rare mark may then need many more seeds. */

@@ -19,7 +19,7 @@ import type { SimulatedProbes } from '../runs/simulated-probes.ts';
 import type { SimulatedCluster } from '../simulated/cluster.ts';
 import { type Deployment, EMPTY_STATE } from '../simulated/deployment.ts';
 import type { RoleOperator } from '../simulated/role-operator.ts';
-import type { Transport } from '../simulated/run-clients.ts';
+import type { RunTransport } from '../simulated/run-clients.ts';
 import { MISBEHAVIOR, type Misbehavior, stderrText } from './misbehavior.ts';
 import type { ProgramOptions } from './options.ts';
 import { ProgramHosts } from './program-hosts.ts';
@@ -51,9 +51,9 @@ export interface StdioOptions extends RunOptions {
 }
 
 /** Programs read and write lines of JSON. Each line travels as one message, to a node, a service or a client. */
-export class StdioTransport implements Transport {
+export class StdioTransport implements RunTransport {
   readonly cluster: SimulatedCluster;
-  readonly probeOptions: Transport['probeOptions'];
+  readonly probeOptions: RunTransport['probeOptions'];
   readonly #simulation: Simulation;
   readonly #test: ResolvedTest;
   readonly #plan: Plan;

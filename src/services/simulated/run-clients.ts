@@ -17,7 +17,7 @@ import type { Deployment } from './deployment.ts';
 import { reportProgress } from './run-progress.ts';
 
 /** How the clients and servers of one run talk: over TCP, or on the standard streams of programs. */
-export interface Transport {
+export interface RunTransport {
   /** The servers, from `Deployment.assemble`. */
   readonly cluster: SimulatedCluster;
   readonly probeOptions: Pick<ProbeOptions, 'workload' | 'homes' | 'hasExactRejections'>;
@@ -41,7 +41,7 @@ export function runClients(
   deployment: Deployment<ResolvedTest>,
   plan: Plan,
   context: RunContext,
-  openTransport: (simulation: Simulation) => Transport,
+  openTransport: (simulation: Simulation) => RunTransport,
 ): RunOutput {
   let ofTransport: Partial<RunOutput> = {};
   const run = runPhases(plan, context, (simulation, phases) => {

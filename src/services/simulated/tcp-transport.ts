@@ -16,7 +16,7 @@ import type { SimulatedCluster } from './cluster.ts';
 import type { Deployment, InitialState } from './deployment.ts';
 import { finalChecks } from './final-checks.ts';
 import type { RoleOperator } from './role-operator.ts';
-import type { Transport } from './run-clients.ts';
+import type { RunTransport } from './run-clients.ts';
 import { ServiceClient } from './service-client.ts';
 import { SetupPhase } from './setup-phase.ts';
 import { coldSetupMicros, turnsOf } from './timing.ts';
@@ -30,9 +30,9 @@ interface TcpOptions extends RunOptions {
 }
 
 /** Services listen on ports, and their clients are functions of the test, each in a simulated Node process. */
-export class TcpTransport implements Transport {
+export class TcpTransport implements RunTransport {
   readonly cluster: SimulatedCluster;
-  readonly probeOptions: Transport['probeOptions'];
+  readonly probeOptions: RunTransport['probeOptions'];
   readonly caveat: string | undefined;
   readonly #simulation: Simulation;
   readonly #deployment: Deployment;

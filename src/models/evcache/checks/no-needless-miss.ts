@@ -71,8 +71,12 @@ function check(history: History, { clockErrorMicros, aftermathMicros }: MissTole
   const micros = plannedSetting(history, 'lifeMicros');
   const capacity = plannedSetting(history, 'capacity');
   const updates = Map.groupBy(history.of('put', 'delete'), ({ invoke }) => String(pairOf(invoke)[0]));
-  if (cluster === undefined || updates.size > capacity)
-    return { verdict: 'vacuous', exercised: {}, reason: 'any entry may have been evicted' };
+  const findings = new Findings();
+  if (cluster !== undefined) {
+    checkWrites(history, cluster, findings);
+    checkRefusals(history, cluster, aftermathMicros, findings);
+  }
+  if (cluster === undefined || updates.size > capacity) return findings.verdict({}, 'any entry may have been evicted');
   const currentPut: CurrentPut = (key, nanos) => {
     const all = updates.get(key) ?? [];
     const begun = partitionPoint(0, all.length, (i) => all[i]!.invoke.time <= nanos);
@@ -82,9 +86,6 @@ function check(history: History, { clockErrorMicros, aftermathMicros }: MissTole
     const isNewest = (all[begun - 2]?.invoke.time ?? -Infinity) < earliest;
     return isNewest && nanos < earliest + micros * 1000 ? last : undefined;
   };
-  const findings = new Findings();
-  checkWrites(history, cluster, findings);
-  checkRefusals(history, cluster, aftermathMicros, findings);
   const dueHits = checkReads(history, cluster, currentPut, aftermathMicros, findings);
   const dueCopies = checkZones(history, cluster, [...updates.keys()], currentPut, findings);
   return findings.verdict(

@@ -5,6 +5,7 @@ import { hasEffect, serverStateOf } from '../../../history/fault-effects.ts';
 import { type FaultInterval, recordedGrudge } from '../../../history/fault-intervals.ts';
 import { isNemesis } from '../../../history/fault-names.ts';
 import type { Invocation } from '../../../history/history.ts';
+import { stringifyJson } from '../../../history/json/exact-json.ts';
 import { lostChangesOf } from '../../../history/lost-changes.ts';
 import { disagreementIn, ELECTED, isElection } from '../../../history/observations.ts';
 import type { Operation } from '../../../history/operation.generated.ts';
@@ -115,7 +116,7 @@ export function observationSteps(view: CaseView, entry: Operation): readonly Run
   if (disagreement === undefined) return [{ ...marked, text: wholeText + place }];
   const { log, position, earlier } = disagreement;
   const commit = (value: unknown): Pick<RunStep, 'text' | 'json'> => {
-    return { text: `commits at position ${position} of ${log}`, json: JSON.stringify(value ?? null) };
+    return { text: `commits at position ${position} of ${log}`, json: stringifyJson(value ?? null) };
   };
   const nanos = earlier.micros * NANOS_PER_MICRO;
   return [

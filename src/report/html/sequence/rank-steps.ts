@@ -2,6 +2,7 @@
 // by causes, by the keys and ids of the violation, and by rarity.
 import { isBrokenInvariant } from '../../../checkers/core/implicit-guarantees.ts';
 import type { Invocation } from '../../../history/history.ts';
+import { stringifyJson } from '../../../history/json/exact-json.ts';
 import { scalarsOf } from '../../../history/mentions.ts';
 import { disagreementIn, ELECTED } from '../../../history/observations.ts';
 import { NANOS_PER_MICRO } from '../../../support/units.ts';
@@ -161,7 +162,7 @@ function crossings(all: readonly TracedStep[], main: readonly Invocation[]): (st
 
 /** Finds the messages whose field `key` is a key that the violation names, and their replies. */
 function onNamedKeys({ witness }: CaseView, all: readonly TracedStep[]): (step: TracedStep) => boolean {
-  const named = witness?.anomaly.parts.flatMap((part) => (part.kind === 'key' ? [JSON.stringify(part.key)] : [])) ?? [];
+  const named = witness?.anomaly.parts.flatMap((part) => (part.kind === 'key' ? [stringifyJson(part.key)] : [])) ?? [];
   const hasKey = ({ json = '' }: RunStep): boolean =>
     named.some((key) => [',', '}'].some((end) => json.includes(`"key":${key}${end}`)));
   const ids = new Set(all.flatMap(({ step }) => (step.id !== undefined && hasKey(step) ? step.id : [])));

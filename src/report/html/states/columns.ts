@@ -1,5 +1,6 @@
 // Chooses what the panels of states show: one log, a few plain fields, and the copies of the cited keys.
 import { REPLICA } from '../../../checkers/convergence/replicas-agree.ts';
+import { stringifyJson } from '../../../history/json/exact-json.ts';
 import { scalarsOf } from '../../../history/mentions.ts';
 import type { Disagreement } from '../../../history/observations.ts';
 import { clipped, counterWords, isClockReading } from '../../../history/text/plain-text.ts';
@@ -23,7 +24,7 @@ export interface StatesAt {
 }
 
 export function differ(values: readonly unknown[]): boolean {
-  return new Set(values.map((value) => JSON.stringify(value ?? null))).size > 1;
+  return new Set(values.map((value) => stringifyJson(value ?? null))).size > 1;
 }
 
 /** A list, or an object with integer keys, as a list with holes. */

@@ -51,6 +51,7 @@ describe('what is refused', () => {
     [{ writeQuorum: 1.5 }, 'must be an integer of at least 1, not 1.5'],
     [{ writeQuorum: true }, 'must be an integer of at least 1, not true'],
     [{ writeQuorum: 4 }, 'a quorum of 4 exceeds the number of replicas'],
+    [{ replicas: 7 }, "7 replicas don't fit on 6 servers"],
   ])('%o', (settings, message) => {
     expect(() => drawPlan(withSettings(dynamo, settings), { seed: 1 })).toThrow(message);
   });

@@ -295,7 +295,6 @@ describe('settings', () => {
 
   test('that are missing or senseless are refused by name', () => {
     expect(() => play({ settings: { replicas: 0 }, operations: [] })).toThrow(/setting replicas of/);
-    expect(() => play({ settings: { replicas: 7 }, operations: [] })).toThrow("7 replicas don't fit on 6 servers");
     expect(() => play({ settings: { gossipMicros: true }, operations: [] })).toThrow(/setting gossipMicros of/);
   });
 });

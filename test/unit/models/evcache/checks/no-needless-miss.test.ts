@@ -139,3 +139,10 @@ test('a zone may stay empty if only a core healed', () => {
   const recording = restarted('s1').heal(['s1', 's2']).final().observe('s1', 'cached', { entries: {} });
   expect(summaryOf(checkNoNeedlessMiss(recording.history()))).toBe('holds');
 });
+
+test('writes are checked although entries may have been evicted', () => {
+  const history = cache(0)
+    .perform(0, 'put', ['k', 2], ['k', 2], { refusedBy: ['s2'] })
+    .history();
+  expect(summaryOf(checkNoNeedlessMiss(history))).toBe('violated needless-refusal');
+});
