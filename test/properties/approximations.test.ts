@@ -7,9 +7,11 @@ import {
   problemOfSpan,
   type Refutation,
   withCountedCrashes,
+  withExpiringCrashes,
 } from '../../src/checkers/linearizability/search/decision.ts';
 import { LinearizationSearch } from '../../src/checkers/linearizability/search/search.ts';
 import type { Problem } from '../../src/checkers/linearizability/search/problem.ts';
+import { ReturnOrder } from '../../src/checkers/linearizability/search/timeline.ts';
 import type { Spec } from '../../src/checkers/linearizability/spec.ts';
 import { specOf } from '../../src/checkers/linearizability/specs/catalog.ts';
 import { columnsOf } from '../../src/history/columns.ts';
@@ -61,7 +63,7 @@ function* refutationsOf(problem: Problem): Generator<Refutation> {
 
 /** The fault of the order that a restricted search finds; `false` if it finds none. */
 function faultOfRestriction(history: History, spec: Spec, problem: Problem): string | undefined | false {
-  const search = searched(problem.withLimit({ kind: 'restricted', width: 1, penalty: 2 }));
+  const search = searched(problem);
   if (search.state !== 'linearizable') return false;
   const orders = [{ operations: search.order().map((row) => problem.startOf(row)) }];
   return faultOf(history, spec, { verdict: 'holds', exercised: {}, certificate: { kind: 'linearization', orders } });
@@ -105,11 +107,32 @@ describe('of a long history of a correct object, no relaxation is refuted, and o
       const problem = problemOf(subhistoryOfHistory(columnsOf(history), name));
       expect(searched(problem).state, `seed ${seed}`).toBe('linearizable');
       expect([...refutationsOf(problem)], `seed ${seed}`).toEqual([]);
-      const fault = faultOfRestriction(history, specOf(name), problem);
+      const fault = faultOfRestriction(
+        history,
+        specOf(name),
+        problem.withLimit({ kind: 'restricted', width: 1, penalty: 2 }),
+      );
       if (fault === false) continue;
       expect(fault, `seed ${seed}`).toBeUndefined();
       ordered++;
     }
     expect(ordered).toBeGreaterThan(LONG_HISTORIES / 2);
+  });
+});
+
+describe('an order in which crashed calls expire is valid', () => {
+  test.each(subjects)('$name', ({ spec: name, subject }) => {
+    let ordered = 0;
+    for (const seed of seeds(SHORT_HISTORIES, 0)) {
+      const shape = { operations: 10, clients: 3, unknown: 25, failing: 0, wrong: 20 * (seed % 2) };
+      const history = randomHistory(subject, shape, seed);
+      const problem = problemOf(subhistoryOfHistory(columnsOf(history), name));
+      const expiring = withExpiringCrashes(problem, new ReturnOrder(problem), seed % 3);
+      const fault = faultOfRestriction(history, specOf(name), expiring);
+      if (fault === false) continue;
+      expect(fault, `seed ${seed}`).toBeUndefined();
+      ordered++;
+    }
+    expect(ordered).toBeGreaterThan(0);
   });
 });

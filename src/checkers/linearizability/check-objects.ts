@@ -120,8 +120,7 @@ const EXPLANATION_STEPS = 10_000_000;
  */
 function withoutUnseen(problem: Problem): Problem {
   const { model, classes } = problem;
-  const [f] = model.spec.readOnly ?? [];
-  if (f === undefined || model.spec.values === undefined) return problem;
+  if (model.spec.values === undefined) return problem;
   const crashed = new Set(classes.filter((_, row) => problem.isCrashed(row)));
   if (crashed.size === 0) return problem;
   const completed = new Set(classes.filter((_, row) => !problem.isCrashed(row)));
@@ -132,8 +131,13 @@ function withoutUnseen(problem: Problem): Problem {
     before = seen.size;
     for (const klass of crashed) if (!isUnseen(klass)) for (const value of model.valuesOf(klass)) seen.add(value);
   }
-  const inert = model.classOf({ f, argument: null, result: undefined, known: false });
-  return problem.withCrashedAs((klass) => (isUnseen(klass) ? inert : klass));
+  // The search ignores any read that crashed.
+  const [f] = model.spec.readOnly ?? [];
+  const inert =
+    f === undefined
+      ? classes.find((klass) => model.readOnly[klass])
+      : model.classOf({ f, argument: null, result: undefined, known: false });
+  return problem.withCrashedAs((klass) => (inert !== undefined && isUnseen(klass) ? inert : klass));
 }
 
 class ObjectChecker {

@@ -17,9 +17,13 @@
 // Here the first span has only write 2, read 1, and the updates that may take effect between them, such as the crashed
 // ones. If none of those writes 1, the read is stale, whatever came before. The spans are our own. The other two
 // strategies come from decision diagrams (see `Limit` in `problem.ts`).
+//
+// Crashed calls also slow down a search that is not stuck, because each of them is tried at every later return. So a
+// slow search takes turns with one in which they expire (see `withExpiringCrashes`).
 import { NEVER } from '../call-table.ts';
 import { Problem, type ProblemCall } from './problem.ts';
 import { LinearizationSearch, type SearchState } from './search.ts';
+import type { ReturnOrder } from './timeline.ts';
 
 /** The calls from a completed overwriting call up to a return. */
 interface Span {
@@ -80,6 +84,12 @@ const RESTRICTIONS = [
   { width: 16, penalty: 32 },
 ];
 const STUCK_STEPS = 16_384;
+/** The numbers of returns after which crashed calls expire. */
+const LIFETIMES = [64, 512, 4_096];
+/** With fewer classes of crashed calls, the exact search can afford all their combinations. */
+const MIN_EXPIRING = 4;
+/** The exact search is slow if it passes fewer returns in a slice. With few crashed calls, it usually passes more. */
+const SLOW_RETURNS = 512;
 /** The number of rows that can be scanned for the cost of one step. */
 const ROWS_A_STEP = 32;
 
@@ -99,6 +109,7 @@ export class Decision {
   #strategies: readonly Strategy[] = [];
   /** The rank of the return that the first strategy's spans surround. */
   #stuckAt = -1;
+  readonly #expiry: Strategy = { attempts: this.#expirations() };
 
   constructor(problem: Problem) {
     this.#problem = problem;
@@ -113,7 +124,7 @@ export class Decision {
   /** Memory of all searches and their model. */
   get bytes(): number {
     const shared = this.#problem.model.bytes;
-    return this.#strategies.reduce(
+    return [this.#expiry, ...this.#strategies].reduce(
       (sum, { current }) => sum + (current === undefined ? 0 : current.search.bytes - shared),
       this.search.bytes,
     );
@@ -139,7 +150,11 @@ export class Decision {
       const reached = search.furthest;
       this.state = search.decide(slice(), this.#roomFor(search, bytes));
       if (this.state === 'violation') this.#refute(this.#upToFailure(search));
-      if (this.state !== 'searching' || search.furthest > reached) continue;
+      const passed = search.furthest - reached;
+      // The search with expiring calls keeps its turn for as long as it is the faster one.
+      let isFaster = passed < SLOW_RETURNS;
+      while (isFaster && isOpen()) isFaster = this.#returnsPassedBy(this.#expiry, slice(), bytes) > passed;
+      if (this.state !== 'searching' || passed > 0) continue;
       for (const strategy of this.#strategiesAt(reached)) if (isOpen()) this.#pursue(strategy, slice(), bytes);
     }
     return this.state;
@@ -158,6 +173,12 @@ export class Decision {
     // number of states, so they would not help.
     if (this.search.timeline.crashedClasses.length < 2 || !classes.some((klass) => model.overwriting[klass])) return [];
     return [{ attempts: this.#relaxations() }, { attempts: this.#restrictions() }];
+  }
+
+  #returnsPassedBy(strategy: Strategy, steps: number, bytes: number): number {
+    const reached = strategy.current?.search.furthest ?? 0;
+    this.#pursue(strategy, steps, bytes);
+    return (strategy.current?.search.furthest ?? 0) - reached;
   }
 
   #pursue(strategy: Strategy, steps: number, bytes: number): void {
@@ -212,17 +233,31 @@ export class Decision {
 
   *#restrictions(): Generator<Attempt, undefined> {
     for (const limit of RESTRICTIONS) {
-      const search = this.#searchOf(this.#problem.withLimit({ kind: 'restricted', ...limit }));
-      let progressAt = 0;
-      const run = (steps: number, bytes: number): void => {
-        const reached = search.furthest;
-        search.run('deep', steps, bytes);
-        if (search.furthest > reached) progressAt = search.steps;
-      };
-      // Once a search has been stuck for longer than it took to get there, a more cautious one is a better bet.
-      const slack = limit.penalty * limit.width * STUCK_STEPS;
-      yield { search, run, isHopeless: () => search.steps > 2 * progressAt + slack };
+      const restricted = this.#problem.withLimit({ kind: 'restricted', ...limit });
+      yield this.#attemptToOrder(restricted, limit.penalty * limit.width * STUCK_STEPS);
     }
+  }
+
+  *#expirations(): Generator<Attempt, undefined> {
+    const { timeline } = this.search;
+    // An overwriting call is tried only where another call needs its value, so it costs nothing to keep.
+    const costly = timeline.crashedClasses.filter(({ klass }) => !this.#problem.model.overwriting[klass]);
+    if (costly.length < MIN_EXPIRING) return;
+    for (const lifetime of LIFETIMES.filter((returns) => returns < timeline.returns.length))
+      yield this.#attemptToOrder(withExpiringCrashes(this.#problem, timeline, lifetime), 16 * STUCK_STEPS);
+  }
+
+  /** @param slack the steps for which the search of the restriction may be stuck at first */
+  #attemptToOrder(restriction: Problem, slack: number): Attempt {
+    const search = this.#searchOf(restriction);
+    let progressAt = 0;
+    const run = (steps: number, bytes: number): void => {
+      const reached = search.furthest;
+      search.run('deep', steps, bytes);
+      if (search.furthest > reached) progressAt = search.steps;
+    };
+    // Once a search has been stuck for longer than it took to get there, a more cautious one is a better bet.
+    return { search, run, isHopeless: () => search.steps > 2 * progressAt + slack };
   }
 
   #searchOf(problem: Problem): LinearizationSearch {
@@ -261,6 +296,21 @@ export function withCountedCrashes(problem: Problem, width: number): Problem {
   writeOf.delete(undefined);
   const counted = new Map([...crashed].map((klass) => [klass, writeOf.get(model.stateAfter(klass)) ?? klass]));
   return problem.withCrashedAs((klass) => counted.get(klass)!).withLimit({ kind: 'relaxed', width });
+}
+
+/**
+ * Restricts a problem so that a crashed update takes effect within `lifetime` returns of its invocation, or never. Most
+ * requests that time out do so, and only a few are then open at once, however long the history is.
+ */
+export function withExpiringCrashes(problem: Problem, timeline: ReturnOrder, lifetime: number): Problem {
+  const calls = Array.from(problem.classes, (klass, row): ProblemCall => {
+    const call = problem.startOf(row);
+    const last = timeline.returns[timeline.returnsBefore(row) + lifetime];
+    if (last !== undefined && problem.isCrashed(row) && !problem.isRead(row) && call < problem.endOf(last))
+      return { klass, call, ret: problem.endOf(last), skippable: true };
+    return { klass, call, ret: problem.endOf(row), skippable: problem.isSkippable(row) };
+  });
+  return Problem.of(problem.model, problem.roots, calls);
 }
 
 /**

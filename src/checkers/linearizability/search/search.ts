@@ -46,7 +46,7 @@ const WORK_PER_STEP = 32;
  * Here write 2 may take effect first, which passes the return in state 2, or write 1 (and with it read 1) and then write 2.
  *
  * Six rules keep the number of configurations small:
- * - a read-only call takes effect as soon as the state allows it, since it changes nothing;
+ * - a read-only call takes effect as soon as the state allows it, and so does an omittable one that changes nothing;
  * - of identical pending calls, the one that returns first takes effect first;
  * - a configuration that used fewer crashed calls (those that never return) includes those that used more;
  * - a write that was overwritten unobserved need not be placed at all (see `Cursor`);
@@ -203,6 +203,8 @@ export class LinearizationSearch {
     if (rank >= this.#end) return;
     const { timeline } = this;
     this.#work += timeline.countPendingAt(rank);
+    const idle = this.#idleCall(entry, rank);
+    if (idle !== NONE) return this.#linearize(entry, store.stateOf(entry), idle, NONE);
     const instead = this.#beforeCrashedCall(entry);
     this.#enabling.moveTo(entry);
     // The store is LIFO, so add the most promising call last. That is the call that returns soonest.
@@ -219,6 +221,23 @@ export class LinearizationSearch {
       const row = this.#candidates[i]!;
       this.#tryCall(entry, this.#problem.classOf(row), row, NONE, instead);
     }
+  }
+
+  /**
+   * A pending call that is omittable and would leave the state as it is, or NONE. Any order that has it later stays
+   * legal if it is moved here, so nothing else needs to be tried. But a frontier must have all configurations.
+   */
+  #idleCall(entry: number, rank: number): number {
+    if (this.#model.spec.omittable === undefined || this.#frontier !== undefined) return NONE;
+    const { pendingUpdates } = this.timeline;
+    const state = this.#store.stateOf(entry);
+    for (let i = pendingUpdates.startIndex(rank), end = pendingUpdates.endIndex(rank); i < end; i++) {
+      const row = pendingUpdates.rowAt(i);
+      const klass = this.#problem.classOf(row);
+      if (!this.#model.omittable[klass] || this.#store.isLinearized(entry, this.timeline.slotOf(row))) continue;
+      if (this.#model.step(state, klass) === state) return row;
+    }
+    return NONE;
   }
 
   #tryCrashedCalls(entry: number, rank: number, instead: number): void {
