@@ -1,3 +1,4 @@
+import { noteAllocation } from '../support/heap.ts';
 import { HistoryError } from './history-error.ts';
 import { StringIds } from './string-ids.ts';
 
@@ -13,6 +14,7 @@ export const NESTING_LIMIT = 500;
  *   class instance without `toJSON`)
  */
 export function canonicalText(value: unknown, depth = 0): string {
+  noteAllocation();
   if (typeof value === 'string') return JSON.stringify(value);
   if (typeof value === 'number') return value === 0 ? '0' : String(value);
   if (typeof value === 'bigint' || typeof value === 'boolean') return String(value);
@@ -78,6 +80,7 @@ export class ValueTable {
 
   /** @throws HistoryError for a value that is not data or nests too deep (see `canonicalText`) */
   idOf(value: unknown): number {
+    noteAllocation();
     if (typeof value === 'string' && value.length <= MAX_SHORT_STRING) return this.#shortStrings.idOf(value);
     if (typeof value === 'object' && value !== null) return this.#idIn(this.#composites, canonicalText(value), value);
     const scalar = typeof value === 'bigint' ? narrow(value) : (value ?? null);
@@ -159,6 +162,7 @@ function canonicalScalar(value: unknown): unknown {
  * their canonical text.
  */
 export function identityOf(value: unknown): unknown {
+  noteAllocation();
   if (typeof value !== 'string') return typeof value === 'object' && value !== null ? canonicalText(value) : value;
   // Quote strings that look like JSON, so that the string `"[1]"` and the list `[1]` get different keys.
   const first = value.charAt(0);

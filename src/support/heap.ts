@@ -1,13 +1,22 @@
-import { getHeapStatistics } from 'node:v8';
+// Checkers also run in browsers, so this file imports nothing from Node.
 
 /** The heap's limit includes up to this much for new objects, which can't hold a history. */
 const YOUNG_BYTES = 96 * 2 ** 20;
 
 /** V8 aborts the process a little before its old objects reach the limit. */
 const USABLE_SHARE = 0.75;
+/** Far enough above the usable share that the collections of `noteAllocation` are rare. */
+const COLLECTING_SHARE = 0.85;
+
+/** A look at the heap takes about a microsecond, and so many allocations take about a mebibyte. */
+const ALLOCATIONS_PER_LOOK = 2_048;
+
+/** Infinite outside of `unlessHeapFills`. */
+let allocationsLeft = Infinity;
+let isFull = false;
 
 export function adviceOnHeap(): string {
-  const mebibytes = Math.round(getHeapStatistics().heap_size_limit / 2 ** 20);
+  const mebibytes = Math.round(process.getBuiltinModule('node:v8').getHeapStatistics().heap_size_limit / 2 ** 20);
   return (
     `the check needs more than Node's heap of ${mebibytes} MiB. Raise it, as in ` +
     `NODE_OPTIONS=--max-old-space-size=${4 * mebibytes}, or check a shorter history`
@@ -16,7 +25,45 @@ export function adviceOnHeap(): string {
 
 /** @throws RangeError if the heap is nearly full. Unlike V8's abort, that can be caught. */
 export function requireFreeHeap(): void {
-  const { used_heap_size: used, heap_size_limit: limit } = getHeapStatistics();
-  if (used > USABLE_SHARE * Math.max(limit - YOUNG_BYTES, limit / 4))
-    throw new RangeError(`heap out of memory: ${adviceOnHeap()}`);
+  if (shareInUse() > USABLE_SHARE) throw new RangeError(`heap out of memory: ${adviceOnHeap()}`);
+}
+
+/** The result of `work`, or of `instead` if it nearly fills the heap. That is noticed only in `noteAllocation`. */
+export function unlessHeapFills<Result>(work: () => Result, instead: (advice: string) => Result): Result {
+  if (allocationsLeft !== Infinity || typeof process === 'undefined') return work();
+  allocationsLeft = ALLOCATIONS_PER_LOOK;
+  isFull = false;
+  try {
+    const result = work();
+    // The work may have caught the error, and mistaken it for something else.
+    if (!isFull) return result;
+  } catch (error) {
+    if (!isFull) throw error;
+  } finally {
+    allocationsLeft = Infinity;
+  }
+  return instead(adviceOnHeap());
+}
+
+/** Counts work that may keep small objects, such as the steps of a search. Ends `unlessHeapFills` if need be. */
+export function noteAllocation(count = 1): void {
+  allocationsLeft -= count;
+  if (allocationsLeft > 0) return;
+  allocationsLeft = ALLOCATIONS_PER_LOOK;
+  if (shareInUse() < COLLECTING_SHARE) return;
+  collectGarbage();
+  if (shareInUse() <= USABLE_SHARE) return;
+  isFull = true;
+  throw new RangeError(adviceOnHeap());
+}
+
+function shareInUse(): number {
+  const { used_heap_size: used, heap_size_limit: limit } = process.getBuiltinModule('node:v8').getHeapStatistics();
+  return used / Math.max(limit - YOUNG_BYTES, limit / 4);
+}
+
+/** Only a context that is created after the flag is set has the function `gc`. */
+function collectGarbage(): void {
+  process.getBuiltinModule('node:v8').setFlagsFromString('--expose-gc');
+  process.getBuiltinModule('node:vm').runInNewContext('gc()');
 }

@@ -68,6 +68,42 @@ test('readHistory throws an error that a program can catch', () => {
   });
 });
 
+/** The overlapping additions to a log have exponentially many states. */
+const LARGE_STATES = `
+  const spec = { name: 'log', operations: ['add', 'read'], initial: [], step: (log, { f, argument }) => f === 'add' ? [[...log, argument]] : [] };
+  const adds = (type) => Array.from({ length: 14 }, (_, process) => ({ process, type, f: 'add', value: process }));
+  const reads = ['invoke', 'ok'].map((type) => ({ process: 0, type, f: 'read', value: 1 }));
+  const history = historyFrom([...adds('invoke'), ...adds('ok'), ...reads]);
+  const guarantees = [linearizable({ spec, memoryBytes: 2 ** 32 })];`;
+
+/** Each key is small in the history, and has a copy in the checker. */
+const MANY_KEYS = `
+  const key = 'k'.repeat(4000);
+  const records = Array.from({ length: 30_000 }, (_, i) => ({ process: 0, f: 'write', value: [[key, i], i] }));
+  const history = historyFrom(records.flatMap((record) => ['invoke', 'ok'].map((type) => ({ ...record, type }))));
+  const { guarantees } = workloads.named('session-guarantees');`;
+
+const ENDLESS = `
+  const history = historyFrom([]);
+  const guarantees = [{ name: 'endless', check() { for (const all = []; ; ) all.push(identityOf([all.length])); } }];`;
+
+test.each([
+  ['a search', LARGE_STATES, 'guarantees[0].check(history)'],
+  ['a guarantee', MANY_KEYS, 'guarantees[0].check(history)'],
+  ['a claim', ENDLESS, 'checkClaim(history, { guarantees, tradeoffs: [] }).guarantees[0].verdict'],
+])("%s that fills the heap of a user's program is unknown", (_, setup, check) => {
+  const program = `const { historyFrom, linearizable, workloads } = await import(${JSON.stringify(entryFile('api/index'))});
+    const { checkClaim, identityOf } = await import(${JSON.stringify(entryFile('api/unstable/checkers'))});
+    ${setup}
+    const { verdict, reason } = ${check};
+    console.log(verdict, reason);`;
+  const args = ['--max-old-space-size=64', '--input-type=module', '--eval', program];
+  expect(spawnSync(process.execPath, args, { encoding: 'utf8' })).toMatchObject({
+    status: 0,
+    stdout: expect.stringMatching(/^unknown .*--max-old-space-size/),
+  });
+});
+
 /** Follows a short file in a process group of its own, as a shell would. */
 async function follow() {
   const file = join(temporaryFolder(), 'history.jsonl');

@@ -1,3 +1,5 @@
+import { noteAllocation } from '../../support/heap.ts';
+
 /** About a tenth of a second of searching. */
 const LONG_STEPS = 100_000;
 
@@ -15,9 +17,10 @@ export function onLongSearch(listen: (() => void) | undefined): void {
 
 /**
  * Counts search steps towards the threshold of `onLongSearch`. Every search that may take exponential time calls this
- * function as it runs. The count never affects a verdict.
+ * function as it runs. The count never affects a verdict, unless the heap is full.
  */
 export function noteSearchSteps(steps: number): void {
+  noteAllocation(steps);
   if (listener === undefined) return;
   stepsLeft -= steps;
   if (stepsLeft > 0) return;

@@ -4,6 +4,7 @@ import type { History } from '../../history/history.ts';
 import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
 import { checkOptions, is, type Schema } from '../../support/options.ts';
 import { quoted } from '../../support/shell-words.ts';
+import { withinHeap } from '../core/full-heap.ts';
 import { type InitialValues, nameOfKey } from '../core/operations/initial-values.ts';
 import { withOtherType } from '../core/operations/values.ts';
 import type { Exercised, Verdict } from '../core/verdict.ts';
@@ -116,11 +117,11 @@ export function checkIsolation(history: History, options: IsolationOptions): Ver
   parseLevel(options.level);
   if (!WORKLOADS.includes(options.workload))
     throw new IsolationError(`unknown workload "${options.workload}". Available: ${WORKLOADS.join(', ')}`);
-  const transactions =
+  const read = (): Transactions =>
     options.workload === 'key-value'
       ? readKeyValues(history, options.initial)
       : readTransactions(history, options.workload, options.initial);
-  return checkTransactions(transactions, options);
+  return withinHeap(() => checkTransactions(read(), options));
 }
 
 /** `checkIsolation` for transactions that were streamed into columns, for histories too large to store. */

@@ -9,6 +9,7 @@ import { partitionPoint } from '../../../support/binary-search.ts';
 import { InvalidTestError } from '../../../support/errors.ts';
 import { IMPLICIT_LIVENESS } from '../../recovery/liveness.ts';
 import { withAssumptions } from '../assumptions.ts';
+import { withinHeap } from '../full-heap.ts';
 import type { Guarantee } from '../guarantee.ts';
 import { INVARIANTS, isBrokenInvariant, NO_LIVELOCK } from '../implicit-guarantees.ts';
 import { checkIncomplete, orUnknown } from '../incomplete.ts';
@@ -59,7 +60,7 @@ export function checkClaim(
 function listedGuarantees({ guarantees }: CheckedClaim, history: History): readonly Guarantee[] {
   const cause = whyCutShort(history);
   const isStuck = history.nemesis().some(isStuckEvent);
-  const applicable = guarantees.filter(({ appliesTo }) => appliesTo?.(history) ?? true);
+  const applicable = guarantees.filter(({ appliesTo }) => appliesTo?.(history) ?? true).map(guarded);
   const claimed = applicable.map((guarantee) =>
     cause === undefined || (isStuck && guarantee.name === IMPLICIT_LIVENESS.name) ? guarantee : until(cause, guarantee),
   );
@@ -69,6 +70,10 @@ function listedGuarantees({ guarantees }: CheckedClaim, history: History): reado
     ...(cause === undefined ? [] : [isStuck ? IMPLICIT_LIVENESS : NO_LIVELOCK]),
   ];
   return [...listed, ...broken.filter((implicit) => guarantees.every(({ name }) => name !== implicit.name))];
+}
+
+function guarded(guarantee: Guarantee): Guarantee {
+  return { ...guarantee, check: (history) => withinHeap(() => guarantee.check(history)) };
 }
 
 function whyCutShort(history: History): string | undefined {

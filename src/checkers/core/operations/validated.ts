@@ -2,6 +2,7 @@ import { assume } from '../../../history/assumption.ts';
 import type { Invocation } from '../../../history/history.ts';
 import { HistoryError, show } from '../../../history/history-error.ts';
 import { withAssumptions } from '../assumptions.ts';
+import { withinHeap } from '../full-heap.ts';
 import type { Guarantee } from '../guarantee.ts';
 import { type IncrementalCheck, overriding } from '../online/incremental-check.ts';
 import type { Verdict } from '../verdict.ts';
@@ -35,7 +36,7 @@ export function validated(guarantee: Guarantee, rules: CallRules): Guarantee {
     check(history) {
       const validator = new Validator(rules);
       for (const call of history.invocations) validator.invoke(call)();
-      return validator.annotate(guarantee.check(history));
+      return validator.annotate(withinHeap(() => guarantee.check(history)));
     },
     ...(online && { online: { ...online, start: () => validating(online.start(), new Validator(rules)) } }),
   };
