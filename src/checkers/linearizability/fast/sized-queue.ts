@@ -1,46 +1,53 @@
 import { partitionPoint } from '../../../support/binary-search.ts';
 import { type CallTable, NEVER, PointOrder, type ValueNumbers } from '../call-table.ts';
 import { rowsWhere } from '../sorted-rows.ts';
-import { type FastBudget, type FastOutcome, inapplicable, violation } from './fast-checker.ts';
+import { checkBag } from './bag.ts';
+import { type FastBudget, type FastChecker, inapplicable, violation } from './fast-checker.ts';
 import { checkFifoQueue } from './fifo-queue.ts';
-import { type CallTimes, type DequeuedItem, type QueueStep, QueueSearch } from './unordered-items.ts';
+import { checkPriorityQueue, priorityOf } from './priority-queue.ts';
+import { PrioritySearch } from './priority-search.ts';
+import type { CallTimes, DequeuedItem, QueueStep, SizeSearch } from './size-search.ts';
+import { QueueSearch } from './unordered-items.ts';
 
-/** The `operations` of the spec. */
+/** The `operations` of the specs, by their names in a FIFO queue. */
 const OPERATIONS = ['enqueue', 'dequeue', 'size'] as const;
+
+const WITHOUT_SIZES = { 'fifo-queue': checkFifoQueue, 'priority-queue': checkPriorityQueue, bag: checkBag };
+
+type Discipline = keyof typeof WITHOUT_SIZES;
 
 /** The limit for each of the many small checks that minimise a counterexample. */
 const MINIMISING_STEPS = 1_000_000;
 
 /**
- * Decides a FIFO queue with `size`, when no item is enqueued twice. Without the sizes it must pass `checkFifoQueue`.
- * The rest is a search whose states hardly depend on the order of the items, so it takes about linear time.
+ * Decides a queue or a bag with `size`, when no item is enqueued twice. Without the sizes it must pass its polynomial
+ * checker. The rest is a search whose states hardly depend on the order of the items, so it takes about linear time.
  */
-export function checkSizedQueue(
-  calls: CallTable,
-  values: ValueNumbers,
-  _initial: unknown,
-  budget: FastBudget = { stepsLeft: MINIMISING_STEPS, bytes: Infinity },
-): FastOutcome {
-  const updates = rowsWhere(calls.length, (row) => OPERATIONS[calls.operationOf(row)] !== 'size');
-  const plain = checkFifoQueue(calls.pick(updates), values);
-  if (plain.kind === 'inapplicable') return plain;
-  if (plain.kind === 'violation') return { ...plain, reads: plain.reads.map((row) => updates[row]!) };
+export function sizedQueueChecker(discipline: Discipline): FastChecker {
+  return (calls, values, _initial, budget: FastBudget = { stepsLeft: MINIMISING_STEPS, bytes: Infinity }) => {
+    const updates = rowsWhere(calls.length, (row) => OPERATIONS[calls.operationOf(row)] !== 'size');
+    const plain = WITHOUT_SIZES[discipline](calls.pick(updates), values);
+    if (plain.kind === 'inapplicable') return plain;
+    if (plain.kind === 'violation') return { ...plain, reads: plain.reads.map((row) => updates[row]!) };
 
-  const { search, sizes } = prepareSearch(calls, values);
-  const found = search.find(budget);
-  if (found === false && search.isComplete)
-    return violation(
-      'non-linearizable',
-      [],
-      sizes.map(({ row }) => row!),
-    );
-  if (found === false || found === undefined) return inapplicable('the sizes fit no order that is easy to find');
-  return { kind: 'linearizable', order: inFifoOrder(calls, found) };
+    const { search, sizeRows } = prepareSearch(discipline, calls, values);
+    const found = search.find(budget);
+    if (found === false && search.isComplete) return violation('non-linearizable', [], sizeRows);
+    if (found === false || found === undefined) return inapplicable('the sizes fit no order that is easy to find');
+    const order = discipline === 'fifo-queue' ? inFifoOrder(calls, found) : found.map(({ row }) => row!);
+    return { kind: 'linearizable', order };
+  };
 }
 
-function prepareSearch(calls: CallTable, values: ValueNumbers): { search: QueueSearch; sizes: readonly QueueStep[] } {
+function prepareSearch(
+  discipline: Discipline,
+  calls: CallTable,
+  values: ValueNumbers,
+): { search: SizeSearch<unknown>; sizeRows: readonly number[] } {
+  const isFifo = discipline === 'fifo-queue';
   const all = Array.from(calls.f, (f, row): QueueStep => {
-    return { f: OPERATIONS[f]!, row, value: undefined, start: calls.startOf(row), end: calls.endOf(row) };
+    const priority = discipline === 'priority-queue' ? priorityOf(values.valueOf(calls.argumentOf(row))) : 0;
+    return { f: OPERATIONS[f]!, row, value: undefined, priority, start: calls.startOf(row), end: calls.endOf(row) };
   });
   const enqueues = new Map(all.flatMap((call) => (call.f === 'enqueue' ? [[calls.argumentOf(call.row!), call]] : [])));
   const reported: DequeuedItem[] = [];
@@ -54,8 +61,9 @@ function prepareSearch(calls: CallTable, values: ValueNumbers): { search: QueueS
       reported.push({ enqueue, dequeue: call });
     }
   }
-  const ended = withEnqueuesEnded(reported);
-  const dequeueOf = unreportedDequeues(ended);
+  const ended = withEnqueuesEnded(reported, isFifo);
+  // Only in a FIFO queue do later items show when an item has left.
+  const dequeueOf = unreportedDequeues(isFifo ? ended : []);
   const others = [...enqueues.values()].map((enqueue): DequeuedItem => ({ enqueue, dequeue: dequeueOf(enqueue) }));
   const items = [...ended, ...others.filter(({ dequeue }) => dequeue.end !== NEVER)].map(
     ({ enqueue, dequeue }, value) => ({ enqueue: { ...enqueue, value }, dequeue: { ...dequeue, value } }),
@@ -67,17 +75,19 @@ function prepareSearch(calls: CallTable, values: ValueNumbers): { search: QueueS
     dequeue: all.filter(({ f, end }) => f === 'dequeue' && end === NEVER),
   };
   const sorted = required.filter(({ end }) => end !== NEVER).sort((a, b) => a.start - b.start);
-  return { search: new QueueSearch(items, sorted, spares), sizes };
+  const search = new (isFifo ? QueueSearch : PrioritySearch)(items, sorted, spares);
+  search.isComplete = discipline !== 'priority-queue' || spares.enqueue.length + spares.dequeue.length === 0;
+  return { search, sizeRows: sizes.map(({ row }) => row!) };
 }
 
 /**
  * An enqueue of unknown outcome would overlap all later ones. But its item was dequeued, so it took effect by then, and
- * before the enqueue of any item that was dequeued later.
+ * in a FIFO queue before the enqueue of any item that was dequeued later.
  *
  * @param items in the order in which their dequeues began
  */
-function withEnqueuesEnded(items: readonly DequeuedItem[]): readonly DequeuedItem[] {
-  const earliestEnds = minimaFrom(items.map(({ enqueue }) => enqueue.end));
+function withEnqueuesEnded(items: readonly DequeuedItem[], isFifo: boolean): readonly DequeuedItem[] {
+  const earliestEnds = minimaFrom(items.map(({ enqueue }) => (isFifo ? enqueue.end : NEVER)));
   return items.map((item) => {
     const { enqueue, dequeue } = item;
     if (enqueue.end !== NEVER) return item;
@@ -100,7 +110,7 @@ function unreportedDequeues(items: readonly DequeuedItem[]): (enqueue: CallTimes
     const earlier = partitionPoint(0, byEnd.length, (i) => byEnd[i]!.enqueue.end < enqueue.start);
     const notLater = partitionPoint(0, byStart.length, (i) => byStart[i]!.enqueue.start < enqueue.end);
     const start = Math.max(enqueue.start, latestStarts[earlier]!);
-    return { f: 'dequeue', row: undefined, value: undefined, start, end: earliestEnds[notLater]! };
+    return { f: 'dequeue', row: undefined, value: undefined, priority: 0, start, end: earliestEnds[notLater]! };
   };
 }
 

@@ -9,7 +9,7 @@ import type { Assumption, VerdictKind } from '../../core/verdict.ts';
 import { counterpartOf, fIdAt, processAt, typeAt, valueIdAt } from '../events.ts';
 import { type FastChecker, fromEmpty, inapplicable } from '../fast/fast-checker.ts';
 import { checkRegister } from '../fast/register.ts';
-import { checkSizedQueue } from '../fast/sized-queue.ts';
+import { sizedQueueChecker } from '../fast/sized-queue.ts';
 import type { Call, SeparateValues, Spec } from '../spec.ts';
 import { bagSpec, fifoQueueSpec, priorityQueueSpec, stackSpec } from './collections.ts';
 import { keyValueSpec } from './key-value.ts';
@@ -21,7 +21,13 @@ const WRITES = new Map<Spec, string>([
   [keyValueSpec, 'put'],
 ]);
 
-const COLLECTIONS: readonly Spec[] = [fifoQueueSpec, stackSpec, priorityQueueSpec, bagSpec];
+/** The collections, with their checkers for sizes. */
+const COLLECTIONS = new Map<Spec, FastChecker>([
+  [fifoQueueSpec, fromEmpty(sizedQueueChecker('fifo-queue'))],
+  [priorityQueueSpec, fromEmpty(sizedQueueChecker('priority-queue'))],
+  [bagSpec, fromEmpty(sizedQueueChecker('bag'))],
+  [stackSpec, () => inapplicable('the size is read')],
+]);
 
 /** The number of the value null in `Columns`. */
 const NULL = 0;
@@ -29,13 +35,10 @@ const NULL = 0;
 /** The spec with `swap` or `size`, if it can have one that is among these names. Otherwise the spec itself. */
 export function withExtraOperations(spec: Spec, names: readonly string[]): Spec {
   if (WRITES.has(spec) && names.includes('swap')) return withSwap(spec);
-  if (!COLLECTIONS.includes(spec) || !names.includes('size')) return spec;
+  if (!COLLECTIONS.has(spec) || !names.includes('size')) return spec;
   return {
-    ...extended(
-      spec,
-      'size',
-      spec === fifoQueueSpec ? fromEmpty(checkSizedQueue) : () => inapplicable('the size is read'),
-      (state, { result }) => (result === (state as readonly unknown[]).length ? [state] : []),
+    ...extended(spec, 'size', COLLECTIONS.get(spec)!, (state, { result }) =>
+      result === (state as readonly unknown[]).length ? [state] : [],
     ),
     readOnly: ['size'],
     takesNothing: [...(spec.takesNothing ?? []), 'size'],
@@ -44,7 +47,7 @@ export function withExtraOperations(spec: Spec, names: readonly string[]): Spec 
 }
 
 export function isExtraOperation(spec: Spec, f: string): boolean {
-  return (f === 'swap' && WRITES.has(spec)) || (f === 'size' && COLLECTIONS.includes(spec));
+  return (f === 'swap' && WRITES.has(spec)) || (f === 'size' && COLLECTIONS.has(spec));
 }
 
 /** A swap is a `cas` whose old value is its result, so the checker and the minimisation of registers apply to it. */

@@ -64,6 +64,7 @@ export function replayBag(order: Iterable<Call>): Replay {
   const awaited = new Multiset();
   let spare = 0;
   return ({ f, argument, result, known }) => {
+    if (f === 'size') return result === awaited.size + spare;
     if (f === 'take') {
       if (!known) return spare-- > 0;
       return result === null ? awaited.size + spare === 0 : awaited.delete(result);
@@ -80,13 +81,14 @@ export function replayPriorityQueue(order: Iterable<Call>): Replay {
   const returned = new Multiset();
   for (const { f, argument, result, known } of order) {
     if (f === 'insert') priorities.push(priorityOf(argument));
-    else if (known) returned.add(result);
+    else if (known && f !== 'size') returned.add(result);
   }
   const ranks = new Map(priorities.sort(compareIntegers).map((priority, rank) => [priority, rank]));
   const awaited = new Multiset();
   const spareRanks = new Multiset();
   const presentRanks = new IntHeap();
   return ({ f, argument, result, known }) => {
+    if (f === 'size') return result === presentRanks.size;
     if (f === 'delete-min') {
       if (!known) return spareRanks.delete(presentRanks.pop());
       if (result === null) return presentRanks.size === 0;
