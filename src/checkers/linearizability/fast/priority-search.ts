@@ -41,6 +41,17 @@ export class PrioritySearch extends SizeSearch<Priorities> {
   }
 }
 
+export class BagSearch extends PrioritySearch {
+  /** No item is in the way of another, so a spare dequeue can wait until a pending size needs it. */
+  protected override contentsAfter(before: SizeConfiguration<Priorities>, call: QueueStep): Priorities | undefined {
+    const { rank, done, contents } = before;
+    const size = contents.returned.size + contents.anonymous.size;
+    const isSmaller = (other: QueueStep): boolean => other.f === 'size' && other.value! < size && !done.includes(other);
+    const canWait = call.f === 'dequeue' && call.value === undefined && !this.pending[rank]!.some(isSmaller);
+    return canWait ? undefined : super.contentsAfter(before, call);
+  }
+}
+
 function merged(one: PriorityHeap, other: PriorityHeap): PriorityHeap {
   if (one.size === 0 || other.size === 0) return one.size === 0 ? other : one;
   if (other.min < one.min) return merged(other, one);

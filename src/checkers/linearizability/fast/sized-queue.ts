@@ -5,7 +5,7 @@ import { checkBag } from './bag.ts';
 import { type FastBudget, type FastChecker, inapplicable, violation } from './fast-checker.ts';
 import { checkFifoQueue } from './fifo-queue.ts';
 import { checkPriorityQueue, priorityOf } from './priority-queue.ts';
-import { PrioritySearch } from './priority-search.ts';
+import { BagSearch, PrioritySearch } from './priority-search.ts';
 import type { CallTimes, DequeuedItem, QueueStep, SizeSearch } from './size-search.ts';
 import { QueueSearch } from './unordered-items.ts';
 
@@ -13,6 +13,7 @@ import { QueueSearch } from './unordered-items.ts';
 const OPERATIONS = ['enqueue', 'dequeue', 'size'] as const;
 
 const WITHOUT_SIZES = { 'fifo-queue': checkFifoQueue, 'priority-queue': checkPriorityQueue, bag: checkBag };
+const SEARCHES = { 'fifo-queue': QueueSearch, 'priority-queue': PrioritySearch, bag: BagSearch };
 
 type Discipline = keyof typeof WITHOUT_SIZES;
 
@@ -75,7 +76,7 @@ function prepareSearch(
     dequeue: all.filter(({ f, end }) => f === 'dequeue' && end === NEVER),
   };
   const sorted = required.filter(({ end }) => end !== NEVER).sort((a, b) => a.start - b.start);
-  const search = new (isFifo ? QueueSearch : PrioritySearch)(items, sorted, spares);
+  const search = new SEARCHES[discipline](items, sorted, spares);
   search.isComplete = discipline !== 'priority-queue' || spares.enqueue.length + spares.dequeue.length === 0;
   return { search, sizeRows: sizes.map(({ row }) => row!) };
 }
