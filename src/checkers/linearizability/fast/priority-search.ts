@@ -1,5 +1,6 @@
 // The rules of a priority queue for the search with sizes. A bag is a priority queue whose priorities are all equal.
 import type { Integer } from '../../core/operations/integer.ts';
+import { NEVER } from '../call-table.ts';
 import { type QueueStep, type SizeConfiguration, SizeSearch } from './size-search.ts';
 
 /** A weight-biased leftist heap (Cho and Sahni, 1998). States share most of their nodes, so a step takes O(log n). */
@@ -41,14 +42,18 @@ export class PrioritySearch extends SizeSearch<Priorities> {
   }
 }
 
+/** The position of an item does not matter in a bag, so a spare can wait until a pending size needs it. */
 export class BagSearch extends PrioritySearch {
-  /** No item is in the way of another, so a spare dequeue can wait until a pending size needs it. */
+  protected override readonly spareReturns: number = Infinity;
+  protected override readonly patience: number = 24;
+
   protected override contentsAfter(before: SizeConfiguration<Priorities>, call: QueueStep): Priorities | undefined {
+    if (call.end !== NEVER) return super.contentsAfter(before, call);
     const { rank, done, contents } = before;
     const size = contents.returned.size + contents.anonymous.size;
-    const isSmaller = (other: QueueStep): boolean => other.f === 'size' && other.value! < size && !done.includes(other);
-    const canWait = call.f === 'dequeue' && call.value === undefined && !this.pending[rank]!.some(isSmaller);
-    return canWait ? undefined : super.contentsAfter(before, call);
+    const needsIt = (other: QueueStep): boolean =>
+      other.f === 'size' && !done.includes(other) && (call.f === 'enqueue' ? other.value! > size : other.value! < size);
+    return this.pending[rank]!.some(needsIt) ? super.contentsAfter(before, call) : undefined;
   }
 }
 

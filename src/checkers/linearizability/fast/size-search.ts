@@ -40,8 +40,12 @@ export interface SizeConfiguration<Contents> {
   readonly call: QueueStep | undefined;
 }
 
-/** A spare enqueue is tried for only this many returns after it began, since each of its positions is another state. */
-const SPARE_RETURNS = 32;
+/** Each kind of spare, and how many to skip: the first enqueue that is left may have the wrong priority. */
+const SPARE_CHOICES: readonly (readonly [keyof Spares, number])[] = [
+  ['dequeue', 0],
+  ['enqueue', 0],
+  ['enqueue', 1],
+];
 
 /** The measured size of a configuration, with its entry in `#visited`. */
 const STATE_BYTES = 800;
@@ -54,6 +58,10 @@ export abstract class SizeSearch<Contents> {
   /** For each rank, the calls that have begun by the next return, the earliest return first. */
   protected readonly pending: QueueStep[][] = [];
   protected abstract readonly empty: Contents;
+  /** A spare enqueue is tried for only this many returns after it began, since each of its positions is another state. */
+  protected readonly spareReturns: number = 32;
+  /** The search backtracks by this many returns before it tries spares, since a needless one is noticed only late. */
+  protected readonly patience: number = Infinity;
   readonly #spares: Spares;
   readonly #visited = new Map<string, SizeConfiguration<Contents>[]>();
 
@@ -83,17 +91,24 @@ export abstract class SizeSearch<Contents> {
   find(budget: FastBudget): readonly QueueStep[] | false | undefined {
     const initial = { rank: 0, done: [], contents: this.empty, used: { enqueue: 0, dequeue: 0 }, call: undefined };
     const path = [{ at: initial as SizeConfiguration<Contents>, tried: 0 }];
+    let furthest = 0;
+    let sparesUpTo = this.#spares.enqueue.length + this.#spares.dequeue.length > 0 ? this.patience : Infinity;
     for (let states = 0; budget.stepsLeft > 0;) {
       const last = path.at(-1);
       if (last === undefined) return false;
       if (last.at.rank === this.returns.length) return path.flatMap(({ at }) => at.call ?? []);
-      // The pending calls come first, then a spare dequeue, and then each spare enqueue.
+      furthest = Math.max(furthest, last.at.rank);
+      if (sparesUpTo < furthest && last.at.rank < furthest - this.patience) {
+        [sparesUpTo, last.tried, this.isComplete] = [furthest, 0, false];
+        this.#visited.clear();
+      }
       const pending = this.pending[last.at.rank]!;
       const choice = last.tried++;
-      const skipped = choice - pending.length - 1;
-      const call =
-        pending[choice] ?? (skipped < 0 ? this.#spare(last.at, 'dequeue') : this.#spare(last.at, 'enqueue', skipped));
-      if (call === undefined && skipped >= 0) path.pop();
+      if (choice >= pending.length + (last.at.rank > sparesUpTo ? 0 : SPARE_CHOICES.length)) {
+        path.pop();
+        continue;
+      }
+      const call = pending[choice] ?? this.#spare(last.at, ...SPARE_CHOICES[choice - pending.length]!);
       if (call === undefined || last.at.done.includes(call)) continue;
       budget.stepsLeft--;
       noteSearchSteps(1);
@@ -130,7 +145,7 @@ export abstract class SizeSearch<Contents> {
     const used = { ...before.used };
     const f = given.f as keyof Spares;
     if (spare !== null) used[f] = this.#spares[f].indexOf(spare, used[f]) + 1;
-    const oldest = this.returns[rank - SPARE_RETURNS]?.end ?? -1;
+    const oldest = this.returns[rank - this.spareReturns]?.end ?? -1;
     for (; (this.#spares.enqueue[used.enqueue]?.start ?? oldest) < oldest; used.enqueue++) this.isComplete = false;
     return { rank, done, contents, used, call: spare === null ? given : { ...given, row: spare.row } };
   }
