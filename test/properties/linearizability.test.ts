@@ -69,8 +69,23 @@ describe.each(['stack', 'priority-queue'] as const)('a %s with takes of unknown 
   });
 });
 
-describe('a queue with sizes', () => {
-  const queue = collectionSubject('enqueue', 'dequeue', () => 0);
+/** Items have few priorities, in no order. */
+const prioritized: Subject<readonly unknown[]> = {
+  ...collectionSubject('insert', 'delete-min', (items, random) => {
+    const best = Math.min(...(items as number[][]).map(([priority]) => priority!));
+    return random.pick((items as number[][]).flatMap(([priority], at) => (priority === best ? [at] : [])));
+  }),
+  request: (random, unique) =>
+    random.chance(50) ? { f: 'delete-min', argument: null } : { f: 'insert', argument: [random.below(3), unique] },
+  wrong: (random, { f }, result) =>
+    f === 'insert' ? result : random.chance(50) ? null : [random.below(3), random.below(4)],
+};
+
+describe.each([
+  ['fifo-queue', collectionSubject('enqueue', 'dequeue', () => 0)],
+  ['priority-queue', prioritized],
+  ['bag', collectionSubject('add', 'take', (items, random) => random.below(items.length))],
+] as const)('a %s with sizes', (spec, queue) => {
   const subject: Subject<readonly unknown[]> = {
     initial: [],
     request: (random, unique) => (random.chance(25) ? { f: 'size', argument: null } : queue.request(random, unique)),
@@ -80,19 +95,26 @@ describe('a queue with sizes', () => {
   };
 
   test('agrees with brute force', () => {
-    const histories = scaled(20_000);
-    const tally = compareWithBruteForce(subject, withExtraOperations(specOf('fifo-queue'), ['size']), 0, histories);
+    const histories = scaled(spec === 'fifo-queue' ? 20_000 : 10_000);
+    const tally = compareWithBruteForce(subject, withExtraOperations(specOf(spec), ['size']), 0, histories);
     expect(Math.min(tally.holds, tally.violated)).toBeGreaterThan(histories * MIN_SHARE);
-    expect(tally.polynomial).toBe(histories);
+    // A priority queue with unknown outcomes leaves some violations to the plain search.
+    expect(tally.polynomial).toBeGreaterThanOrEqual(spec === 'priority-queue' ? 0.9 * histories : histories);
   });
 
   // Brute force is limited to histories in which few pairs of items overlap at both ends.
   test('agrees with the plain search on longer histories', () => {
     const verdicts = Array.from({ length: scaled(3_000) }, (_, seed) => {
-      const shape = { operations: 24, clients: 4, unknown: 10 * (seed % 2), failing: 0, wrong: 0 };
+      const shape = {
+        operations: spec === 'bag' ? 32 : 24,
+        clients: 4,
+        unknown: 10 * (seed % 2),
+        failing: 0,
+        wrong: 0,
+      };
       const history = randomHistory({ ...subject, answer: offByOne }, shape, seed);
       const [fast, plain] = [false, true].map((generic) =>
-        checkLinearizability(history, { spec: 'fifo-queue', generic, explain: false }),
+        checkLinearizability(history, { spec, generic, explain: false }),
       );
       expect(fast!.verdict, `seed ${seed}`).toBe(plain!.verdict);
       return fast!.verdict;
@@ -102,16 +124,16 @@ describe('a queue with sizes', () => {
 
   test.each([0, 5])('decides a long backlog, with %i % of timeouts', (unknown) => {
     const history = randomHistory(subject, { operations: 3_000, clients: 5, unknown, failing: 0, wrong: 0 }, 1);
-    const { verdict, exercised } = checkLinearizability(history, { spec: 'fifo-queue' });
+    const { verdict, exercised } = checkLinearizability(history, { spec });
     expect([verdict, exercised['searchedKeys']]).toEqual(['holds', 0]);
   });
 
   test('keeps to the budgets', () => {
     const history = randomHistory(subject, { operations: 3_000, clients: 5, unknown: 0, failing: 0, wrong: 0 }, 1);
-    const few = checkLinearizability(history, { spec: 'fifo-queue', stepBudget: 1_000 });
+    const few = checkLinearizability(history, { spec, stepBudget: 1_000 });
     expect(few).toMatchObject({ verdict: 'unknown', reason: expect.stringContaining('--steps') });
     expect(few.exercised['searchSteps']).toBeLessThan(2_000);
-    expect(checkLinearizability(history, { spec: 'fifo-queue', memoryBytes: 8_000_000 }).verdict).toBe('holds');
+    expect(checkLinearizability(history, { spec, memoryBytes: 8_000_000 }).verdict).toBe('holds');
   });
 
   function offByOne(...[items, request, random]: Parameters<typeof subject.answer>) {

@@ -28,3 +28,14 @@ test.each(subjects.filter(({ spec }) => specOf(spec).fast !== undefined))(
     expect(wrong).toBeGreaterThan(0);
   },
 );
+
+test.each([
+  ['fifo-queue', 'enqueue'],
+  ['priority-queue', 'insert'],
+  ['bag', 'add'],
+] as const)('the replay of a %s accepts only the right size', (name, f) => {
+  const insert: Call = { f, argument: 7, result: null, known: true };
+  const sizes = [0, 1, 2].map((result): Call => ({ f: 'size', argument: null, result, known: true }));
+  const order = [insert, ...sizes];
+  expect(order.map(specOf(name).replay!(order))).toEqual([true, false, true, false]);
+});

@@ -10,6 +10,8 @@ test.each([
   ['versioned-register, conditional', 4_000, 45],
   ['multi-register', 2_000, 600],
   ['counter, amounts', 10_000, 60],
+  ['bag, size', 10_000, 60],
+  ['priority-queue, size', 10_000, 60],
 ])('%s holds with one timeout in a hundred calls', (name, operations, stepsPerCall) => {
   const history = generate({ store: SPEC_STORES[name]!, timeouts: 5, losses: 5 }, operations, 'test');
   const spec = name.split(',')[0] as SpecName;
