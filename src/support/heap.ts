@@ -51,7 +51,9 @@ export function noteAllocation(count = 1): void {
   if (allocationsLeft > 0) return;
   allocationsLeft = ALLOCATIONS_PER_LOOK;
   if (shareInUse() < COLLECTING_SHARE) return;
-  collectGarbage();
+  // Only a context that is created after the flag is set can collect the garbage.
+  process.getBuiltinModule('node:v8').setFlagsFromString('--expose-gc');
+  process.getBuiltinModule('node:vm').runInNewContext('gc()');
   if (shareInUse() <= USABLE_SHARE) return;
   isFull = true;
   throw new RangeError(adviceOnHeap());
@@ -60,10 +62,4 @@ export function noteAllocation(count = 1): void {
 function shareInUse(): number {
   const { used_heap_size: used, heap_size_limit: limit } = process.getBuiltinModule('node:v8').getHeapStatistics();
   return used / Math.max(limit - YOUNG_BYTES, limit / 4);
-}
-
-/** Only a context that is created after the flag is set has the function `gc`. */
-function collectGarbage(): void {
-  process.getBuiltinModule('node:v8').setFlagsFromString('--expose-gc');
-  process.getBuiltinModule('node:vm').runInNewContext('gc()');
 }

@@ -1,5 +1,6 @@
 import type { Declared, Guessed, Unconfirmed } from '../../history/assumption.ts';
 import type { Sentence } from '../../history/text/sentence.ts';
+import { unlessHeapFills } from '../../support/heap.ts';
 import type { CoreCertificate, LinearizationCertificate } from '../linearizability/certificate.ts';
 
 /**
@@ -224,4 +225,9 @@ export function describeUnexpected(
   if (!expected || verdict === expected || verdict === 'unknown' || verdict === 'vacuous') return undefined;
   const advice = verdict === 'holds' ? '; more seeds or a longer run may find the violation' : '';
   return `unexpected: ${subject} expects "${expected}", but the verdict is "${verdict}"${advice}`;
+}
+
+/** The verdict of a check, or `unknown` if it would fill the heap. */
+export function withinHeap(check: () => Verdict): Verdict {
+  return unlessHeapFills(check, (reason) => ({ verdict: 'unknown', exercised: {}, reason }));
 }

@@ -2,10 +2,9 @@ import { assume } from '../../../history/assumption.ts';
 import type { Invocation } from '../../../history/history.ts';
 import { HistoryError, show } from '../../../history/history-error.ts';
 import { withAssumptions } from '../assumptions.ts';
-import { withinHeap } from '../full-heap.ts';
 import type { Guarantee } from '../guarantee.ts';
 import { type IncrementalCheck, overriding } from '../online/incremental-check.ts';
-import type { Verdict } from '../verdict.ts';
+import { type Verdict, withinHeap } from '../verdict.ts';
 import { reportingMalformedResults } from './malformed-results.ts';
 import {
   describeUncheckedResult,

@@ -36,10 +36,6 @@ export class PrioritySearch extends SizeSearch<Priorities> {
   protected keyOf({ anonymous }: Priorities): string {
     return `${anonymous.size} ${anonymous.min}`;
   }
-
-  protected isNoWorse(): boolean {
-    return true;
-  }
 }
 
 /** The position of an item does not matter in a bag, so a spare can wait until a pending size needs it. */

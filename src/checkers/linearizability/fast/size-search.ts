@@ -82,10 +82,10 @@ export abstract class SizeSearch<Contents> {
   /** Undefined if the call is impossible. */
   protected abstract contentsAfter(before: SizeConfiguration<Contents>, call: QueueStep): Contents | undefined;
 
-  /** Only contents with equal keys are compared. */
   protected abstract keyOf(contents: Contents): string;
 
-  protected abstract isNoWorse(contents: Contents, other: Contents): boolean;
+  /** Compares contents with equal keys. Default: they are equally good. */
+  protected isNoWorse?(contents: Contents, other: Contents): boolean;
 
   /** The calls in an order in which the sizes are right, or false if none was found. Undefined if the steps ran out. */
   find(budget: FastBudget): readonly QueueStep[] | false | undefined {
@@ -155,7 +155,9 @@ export abstract class SizeSearch<Contents> {
     const done = this.pending[next.rank]?.map((call) => Number(next.done.includes(call))).join('');
     const earlier = this.#visited.getOrInsert(`${next.rank} ${done} ${this.keyOf(next.contents)}`, []);
     const isNoWorse = ({ used, contents }: SizeConfiguration<Contents>): boolean =>
-      used.enqueue <= next.used.enqueue && used.dequeue <= next.used.dequeue && this.isNoWorse(contents, next.contents);
+      used.enqueue <= next.used.enqueue &&
+      used.dequeue <= next.used.dequeue &&
+      this.isNoWorse?.(contents, next.contents) !== false;
     if (earlier.some(isNoWorse)) return false;
     earlier.push(next);
     return true;

@@ -2,11 +2,11 @@ import { partitionPoint } from '../../../support/binary-search.ts';
 import { type CallTable, NEVER, PointOrder, type ValueNumbers } from '../call-table.ts';
 import { rowsWhere } from '../sorted-rows.ts';
 import { checkBag } from './bag.ts';
-import { type FastBudget, type FastChecker, inapplicable, violation } from './fast-checker.ts';
+import { type FastBudget, type FastChecker, type FastOutcome, inapplicable, violation } from './fast-checker.ts';
 import { checkFifoQueue } from './fifo-queue.ts';
 import { checkPriorityQueue, priorityOf } from './priority-queue.ts';
 import { BagSearch, PrioritySearch } from './priority-search.ts';
-import type { CallTimes, DequeuedItem, QueueStep, SizeSearch } from './size-search.ts';
+import type { CallTimes, DequeuedItem, QueueStep } from './size-search.ts';
 import { QueueSearch } from './unordered-items.ts';
 
 /** The `operations` of the specs, by their names in a FIFO queue. */
@@ -30,21 +30,11 @@ export function sizedQueueChecker(discipline: Discipline): FastChecker {
     const plain = WITHOUT_SIZES[discipline](calls.pick(updates), values);
     if (plain.kind === 'inapplicable') return plain;
     if (plain.kind === 'violation') return { ...plain, reads: plain.reads.map((row) => updates[row]!) };
-
-    const { search, sizeRows } = prepareSearch(discipline, calls, values);
-    const found = search.find(budget);
-    if (found === false && search.isComplete) return violation('non-linearizable', [], sizeRows);
-    if (found === false || found === undefined) return inapplicable('the sizes fit no order that is easy to find');
-    const order = discipline === 'fifo-queue' ? inFifoOrder(calls, found) : found.map(({ row }) => row!);
-    return { kind: 'linearizable', order };
+    return searchSizes(discipline, calls, values, budget);
   };
 }
 
-function prepareSearch(
-  discipline: Discipline,
-  calls: CallTable,
-  values: ValueNumbers,
-): { search: SizeSearch<unknown>; sizeRows: readonly number[] } {
+function searchSizes(discipline: Discipline, calls: CallTable, values: ValueNumbers, budget: FastBudget): FastOutcome {
   const isFifo = discipline === 'fifo-queue';
   const all = Array.from(calls.f, (f, row): QueueStep => {
     const priority = discipline === 'priority-queue' ? priorityOf(values.valueOf(calls.argumentOf(row))) : 0;
@@ -78,7 +68,11 @@ function prepareSearch(
   const sorted = required.filter(({ end }) => end !== NEVER).sort((a, b) => a.start - b.start);
   const search = new SEARCHES[discipline](items, sorted, spares);
   search.isComplete = discipline !== 'priority-queue' || spares.enqueue.length + spares.dequeue.length === 0;
-  return { search, sizeRows: sizes.map(({ row }) => row!) };
+  const found = search.find(budget);
+  const sizeRows = sizes.map(({ row }) => row!);
+  if (found === false && search.isComplete) return violation('non-linearizable', [], sizeRows);
+  if (found === false || found === undefined) return inapplicable('the sizes fit no order that is easy to find');
+  return { kind: 'linearizable', order: isFifo ? inFifoOrder(calls, found) : found.map(({ row }) => row!) };
 }
 
 /**

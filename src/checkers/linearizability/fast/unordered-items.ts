@@ -42,7 +42,7 @@ export class QueueSearch extends SizeSearch<QueueContents> {
     return runs.join();
   }
 
-  protected isNoWorse({ pairs }: QueueContents, other: QueueContents): boolean {
+  protected override isNoWorse({ pairs }: QueueContents, other: QueueContents): boolean {
     return pairs.every((pair) => !this.#obstacles.has(pair) || other.pairs.includes(pair));
   }
 

@@ -84,6 +84,8 @@ const RESTRICTIONS = [
   { width: 16, penalty: 32 },
 ];
 const STUCK_STEPS = 16_384;
+/** The steps for which a search with expiring calls may be stuck at first. */
+const EXPIRY_SLACK = 262_144;
 /** The numbers of returns after which crashed calls expire. */
 const LIFETIMES = [64, 512, 4_096];
 /** With fewer classes of crashed calls, the exact search can afford all their combinations. */
@@ -152,8 +154,11 @@ export class Decision {
       if (this.state === 'violation') this.#refute(this.#upToFailure(search));
       const passed = search.furthest - reached;
       // The search with expiring calls keeps its turn for as long as it is the faster one.
-      let isFaster = passed < SLOW_RETURNS;
-      while (isFaster && isOpen()) isFaster = this.#returnsPassedBy(this.#expiry, slice(), bytes) > passed;
+      for (let isFaster = passed < SLOW_RETURNS; isFaster && isOpen();) {
+        const before = this.#expiry.current?.search.furthest ?? 0;
+        this.#pursue(this.#expiry, slice(), bytes);
+        isFaster = (this.#expiry.current?.search.furthest ?? 0) - before > passed;
+      }
       if (this.state !== 'searching' || passed > 0) continue;
       for (const strategy of this.#strategiesAt(reached)) if (isOpen()) this.#pursue(strategy, slice(), bytes);
     }
@@ -173,12 +178,6 @@ export class Decision {
     // number of states, so they would not help.
     if (this.search.timeline.crashedClasses.length < 2 || !classes.some((klass) => model.overwriting[klass])) return [];
     return [{ attempts: this.#relaxations() }, { attempts: this.#restrictions() }];
-  }
-
-  #returnsPassedBy(strategy: Strategy, steps: number, bytes: number): number {
-    const reached = strategy.current?.search.furthest ?? 0;
-    this.#pursue(strategy, steps, bytes);
-    return (strategy.current?.search.furthest ?? 0) - reached;
   }
 
   #pursue(strategy: Strategy, steps: number, bytes: number): void {
@@ -244,7 +243,7 @@ export class Decision {
     const costly = timeline.crashedClasses.filter(({ klass }) => !this.#problem.model.overwriting[klass]);
     if (costly.length < MIN_EXPIRING) return;
     for (const lifetime of LIFETIMES.filter((returns) => returns < timeline.returns.length))
-      yield this.#attemptToOrder(withExpiringCrashes(this.#problem, timeline, lifetime), 16 * STUCK_STEPS);
+      yield this.#attemptToOrder(withExpiringCrashes(this.#problem, timeline, lifetime), EXPIRY_SLACK);
   }
 
   /** @param slack the steps for which the search of the restriction may be stuck at first */

@@ -203,8 +203,6 @@ export class LinearizationSearch {
     if (rank >= this.#end) return;
     const { timeline } = this;
     this.#work += timeline.countPendingAt(rank);
-    const idle = this.#idleCall(entry, rank);
-    if (idle !== NONE) return this.#linearize(entry, store.stateOf(entry), idle, NONE);
     const instead = this.#beforeCrashedCall(entry);
     this.#enabling.moveTo(entry);
     // The store is LIFO, so add the most promising call last. That is the call that returns soonest.
@@ -223,23 +221,6 @@ export class LinearizationSearch {
     }
   }
 
-  /**
-   * A pending call that is omittable and would leave the state as it is, or NONE. Any order that has it later stays
-   * legal if it is moved here, so nothing else needs to be tried. But a frontier must have all configurations.
-   */
-  #idleCall(entry: number, rank: number): number {
-    if (this.#model.spec.omittable === undefined || this.#frontier !== undefined) return NONE;
-    const { pendingUpdates } = this.timeline;
-    const state = this.#store.stateOf(entry);
-    for (let i = pendingUpdates.startIndex(rank), end = pendingUpdates.endIndex(rank); i < end; i++) {
-      const row = pendingUpdates.rowAt(i);
-      const klass = this.#problem.classOf(row);
-      if (!this.#model.omittable[klass] || this.#store.isLinearized(entry, this.timeline.slotOf(row))) continue;
-      if (this.#model.step(state, klass) === state) return row;
-    }
-    return NONE;
-  }
-
   #tryCrashedCalls(entry: number, rank: number, instead: number): void {
     if (this.#crashed === undefined) return;
     const counts = this.#store.crashedOf(entry);
@@ -256,12 +237,19 @@ export class LinearizationSearch {
   #collectPending(entry: number, rank: number): number {
     const { timeline } = this;
     const { pendingUpdates } = timeline;
+    const state = this.#store.stateOf(entry);
     const stamp = ++this.#stamp;
     let count = 0;
     for (let i = pendingUpdates.startIndex(rank), end = pendingUpdates.endIndex(rank); i < end; i++) {
       const row = pendingUpdates.rowAt(i);
       const klass = this.#problem.classOf(row);
       if (this.#store.isLinearized(entry, timeline.slotOf(row))) continue;
+      // Any order that has an idle omittable call later stays legal if it is moved here. But a frontier needs both.
+      const isIdle = this.#model.omittable[klass] === true && this.#model.step(state, klass) === state;
+      if (isIdle && this.#frontier === undefined) {
+        this.#candidates[0] = row;
+        return 1;
+      }
       // Among identical calls that must take effect, the one that returns first goes first.
       if (!this.#problem.isSkippable(row)) {
         if (this.#stamps[klass] === stamp) continue;
