@@ -11,8 +11,8 @@ const COLLECTING_SHARE = 0.85;
 /** A look at the heap takes about a microsecond, and so many allocations take about a mebibyte. */
 const ALLOCATIONS_PER_LOOK = 2_048;
 
-/** Infinite outside of `unlessHeapFills`. */
-let allocationsLeft = Infinity;
+let allocationsLeft = ALLOCATIONS_PER_LOOK;
+let isWatching = false;
 let isFull = false;
 
 export function adviceOnHeap(): string {
@@ -30,9 +30,8 @@ export function requireFreeHeap(): void {
 
 /** The result of `work`, or of `instead` if it nearly fills the heap. That is noticed only in `noteAllocation`. */
 export function unlessHeapFills<Result>(work: () => Result, instead: (advice: string) => Result): Result {
-  if (allocationsLeft !== Infinity || typeof process === 'undefined') return work();
-  allocationsLeft = ALLOCATIONS_PER_LOOK;
-  isFull = false;
+  if (isWatching || typeof process === 'undefined') return work();
+  [isWatching, isFull] = [true, false];
   try {
     const result = work();
     // The work may have caught the error, and mistaken it for something else.
@@ -40,7 +39,7 @@ export function unlessHeapFills<Result>(work: () => Result, instead: (advice: st
   } catch (error) {
     if (!isFull) throw error;
   } finally {
-    allocationsLeft = Infinity;
+    isWatching = false;
   }
   return instead(adviceOnHeap());
 }
@@ -50,7 +49,7 @@ export function noteAllocation(count = 1): void {
   allocationsLeft -= count;
   if (allocationsLeft > 0) return;
   allocationsLeft = ALLOCATIONS_PER_LOOK;
-  if (shareInUse() < COLLECTING_SHARE) return;
+  if (!isWatching || shareInUse() < COLLECTING_SHARE) return;
   // Only a context that is created after the flag is set can collect the garbage.
   process.getBuiltinModule('node:v8').setFlagsFromString('--expose-gc');
   process.getBuiltinModule('node:vm').runInNewContext('gc()');

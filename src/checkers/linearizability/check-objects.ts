@@ -135,7 +135,7 @@ function withoutUnseen(problem: Problem): Problem {
   const [f] = model.spec.readOnly ?? [];
   const inert =
     f === undefined
-      ? classes.find((klass) => model.readOnly[klass])
+      ? classes.find((klass) => model.readOnly[klass] === true)
       : model.classOf({ f, argument: null, result: undefined, known: false });
   return problem.withCrashedAs((klass) => (inert !== undefined && isUnseen(klass) ? inert : klass));
 }

@@ -88,8 +88,8 @@ const STUCK_STEPS = 16_384;
 const EXPIRY_SLACK = 262_144;
 /** The numbers of returns after which crashed calls expire. */
 const LIFETIMES = [64, 512, 4_096];
-/** With fewer classes of crashed calls, the exact search can afford all their combinations. */
-const MIN_EXPIRING = 4;
+/** The fewest classes of crashed calls for which expiry pays. Where calls overwrite, other strategies cope with more. */
+const MIN_EXPIRING = { withOverwrites: 64, without: 4 };
 /** The exact search is slow if it passes fewer returns in a slice. With few crashed calls, it usually passes more. */
 const SLOW_RETURNS = 512;
 /** The number of rows that can be scanned for the cost of one step. */
@@ -241,7 +241,8 @@ export class Decision {
     const { timeline } = this.search;
     // An overwriting call is tried only where another call needs its value, so it costs nothing to keep.
     const costly = timeline.crashedClasses.filter(({ klass }) => !this.#problem.model.overwriting[klass]);
-    if (costly.length < MIN_EXPIRING) return;
+    const hasOverwrites = costly.length < timeline.crashedClasses.length;
+    if (costly.length < (hasOverwrites ? MIN_EXPIRING.withOverwrites : MIN_EXPIRING.without)) return;
     for (const lifetime of LIFETIMES.filter((returns) => returns < timeline.returns.length))
       yield this.#attemptToOrder(withExpiringCrashes(this.#problem, timeline, lifetime), EXPIRY_SLACK);
   }
