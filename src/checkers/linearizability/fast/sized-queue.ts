@@ -12,10 +12,9 @@ import { QueueSearch } from './unordered-items.ts';
 /** The `operations` of the specs, by their names in a FIFO queue. */
 const OPERATIONS = ['enqueue', 'dequeue', 'size'] as const;
 
+type Discipline = 'fifo-queue' | 'priority-queue' | 'bag';
 const WITHOUT_SIZES = { 'fifo-queue': checkFifoQueue, 'priority-queue': checkPriorityQueue, bag: checkBag };
 const SEARCHES = { 'fifo-queue': QueueSearch, 'priority-queue': PrioritySearch, bag: BagSearch };
-
-type Discipline = keyof typeof WITHOUT_SIZES;
 
 /** The limit for each of the many small checks that minimise a counterexample. */
 const MINIMISING_STEPS = 1_000_000;
