@@ -4,7 +4,7 @@ import { HistoryError, show } from '../../../history/history-error.ts';
 import { withAssumptions } from '../assumptions.ts';
 import type { Guarantee } from '../guarantee.ts';
 import { type IncrementalCheck, overriding } from '../online/incremental-check.ts';
-import type { Verdict } from '../verdict.ts';
+import { type Verdict, withinHeap } from '../verdict.ts';
 import { reportingMalformedResults } from './malformed-results.ts';
 import {
   describeUncheckedResult,
@@ -35,7 +35,7 @@ export function validated(guarantee: Guarantee, rules: CallRules): Guarantee {
     check(history) {
       const validator = new Validator(rules);
       for (const call of history.invocations) validator.invoke(call)();
-      return validator.annotate(guarantee.check(history));
+      return validator.annotate(withinHeap(() => guarantee.check(history)));
     },
     ...(online && { online: { ...online, start: () => validating(online.start(), new Validator(rules)) } }),
   };

@@ -46,7 +46,7 @@ const WORK_PER_STEP = 32;
  * Here write 2 may take effect first, which passes the return in state 2, or write 1 (and with it read 1) and then write 2.
  *
  * Six rules keep the number of configurations small:
- * - a read-only call takes effect as soon as the state allows it, since it changes nothing;
+ * - a read-only call takes effect as soon as the state allows it, and so does an omittable one that changes nothing;
  * - of identical pending calls, the one that returns first takes effect first;
  * - a configuration that used fewer crashed calls (those that never return) includes those that used more;
  * - a write that was overwritten unobserved need not be placed at all (see `Cursor`);
@@ -237,12 +237,19 @@ export class LinearizationSearch {
   #collectPending(entry: number, rank: number): number {
     const { timeline } = this;
     const { pendingUpdates } = timeline;
+    const state = this.#store.stateOf(entry);
     const stamp = ++this.#stamp;
     let count = 0;
     for (let i = pendingUpdates.startIndex(rank), end = pendingUpdates.endIndex(rank); i < end; i++) {
       const row = pendingUpdates.rowAt(i);
       const klass = this.#problem.classOf(row);
       if (this.#store.isLinearized(entry, timeline.slotOf(row))) continue;
+      // Any order that has an idle omittable call later stays legal if it is moved here. But a frontier needs both.
+      const isIdle = this.#model.omittable[klass] === true && this.#model.step(state, klass) === state;
+      if (isIdle && this.#frontier === undefined) {
+        this.#candidates[0] = row;
+        return 1;
+      }
       // Among identical calls that must take effect, the one that returns first goes first.
       if (!this.#problem.isSkippable(row)) {
         if (this.#stamps[klass] === stamp) continue;
