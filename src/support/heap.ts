@@ -15,6 +15,8 @@ let allocationsLeft = ALLOCATIONS_PER_LOOK;
 let isWatching = false;
 let isFull = false;
 
+export class FullHeapError extends RangeError {}
+
 export function adviceOnHeap(): string {
   const mebibytes = Math.round(process.getBuiltinModule('node:v8').getHeapStatistics().heap_size_limit / 2 ** 20);
   return (
@@ -23,9 +25,9 @@ export function adviceOnHeap(): string {
   );
 }
 
-/** @throws RangeError if the heap is nearly full. Unlike V8's abort, that can be caught. */
+/** @throws FullHeapError if the heap is nearly full. Unlike V8's abort, that can be caught. */
 export function requireFreeHeap(): void {
-  if (shareInUse() > USABLE_SHARE) throw new RangeError(`heap out of memory: ${adviceOnHeap()}`);
+  if (shareInUse() > USABLE_SHARE) throw new FullHeapError(`heap out of memory: ${adviceOnHeap()}`);
 }
 
 /** The result of `work`, or of `instead` if it nearly fills the heap. That is noticed only in `noteAllocation`. */
@@ -55,7 +57,7 @@ export function noteAllocation(count = 1): void {
   process.getBuiltinModule('node:vm').runInNewContext('gc()');
   if (shareInUse() <= USABLE_SHARE) return;
   isFull = true;
-  throw new RangeError(adviceOnHeap());
+  throw new FullHeapError(adviceOnHeap());
 }
 
 function shareInUse(): number {

@@ -1,3 +1,4 @@
+import { FullHeapError } from '../../support/heap.ts';
 import { allBytes, copyOf, crc32, viewOf } from '../bytes.ts';
 import { compareCanonically } from '../canonical.ts';
 import { taggedOf } from '../edn/edn-values.ts';
@@ -31,7 +32,8 @@ export async function readJepsenStore(chunks: AsyncIterable<Uint8Array>, sink: R
     const store = new Store(bytes);
     store.eachOperation((operation, number) => sink(operation, number));
   } catch (error) {
-    throw error instanceof RangeError ? new HistoryError('the store file is truncated or corrupt') : error;
+    const isOutOfBounds = error instanceof RangeError && !(error instanceof FullHeapError);
+    throw isOutOfBounds ? new HistoryError('the store file is truncated or corrupt') : error;
   }
 }
 
