@@ -144,7 +144,13 @@ export function sameValue(a: unknown, b: unknown): boolean {
   return isShallowCopy(a, b) || canonicalText(a) === canonicalText(b);
 }
 
-function isShallowCopy(a: unknown, b: unknown): boolean {
+/** Whether two lists or two maps have identical members. This common case of equality needs no text. */
+export function isShallowCopy(a: unknown, b: unknown): boolean {
+  if (isPlainObject(a) && isPlainObject(b)) {
+    for (const name in a) if (a[name] !== b[name]) return false;
+    for (const name in b) if (!Object.hasOwn(a, name)) return false;
+    return true;
+  }
   if (!Array.isArray(a) || !Array.isArray(b) || a.length !== b.length) return false;
   for (let i = 0; i < a.length; i++) if (a[i] !== b[i]) return false;
   return true;

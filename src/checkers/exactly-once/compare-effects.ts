@@ -4,16 +4,8 @@ import type { Sentence } from '../../history/text/sentence.ts';
 import type { Findings } from '../core/findings.ts';
 import { endOf, startOf } from '../core/operations/precedence.ts';
 import { EffectSentences, type Seen } from './effect-sentences.ts';
-import {
-  type Attempt,
-  belongsIn,
-  type EffectAnomaly,
-  type Effects,
-  groupRequests,
-  isSameContent,
-  type LogicalRequest,
-  type Sighting,
-} from './effects.ts';
+import { type Attempt, belongsIn, type EffectAnomaly, type Effects, type Sighting } from './effects.ts';
+import { LogicalRequest } from './logical-request.ts';
 
 /** How thoroughly {@link compareEffects} tested the rules. */
 export type EffectCounts = {
@@ -45,27 +37,46 @@ export type EffectCounts = {
  * `exactlyOnce` for checks that read the history themselves. O(attempts + effects + expected), apart from sorting.
  */
 export function compareEffects(effects: Effects, findings: Findings): EffectCounts {
-  return new Comparison(effects, findings).run();
+  const ids = new ValueTable();
+  const numbers = Int32Array.from(effects.attempts, ({ id }) => ids.idOf(id));
+  return new Comparison(effects, { ids, numbers }, findings).run();
+}
+
+/** Numbers for the ids of requests, which several comparisons can share. */
+export interface Numbering {
+  readonly ids: ValueTable;
+  /** For each attempt, the number of its id. */
+  readonly numbers: Int32Array;
 }
 
 /** Maps each lane (a group of requests that must stay in order) to the effect of the newest request seen so far. */
 type Latest = Map<unknown, Seen>;
 
-class Comparison {
+export class Comparison {
   readonly #effects: Effects;
   readonly #findings: Findings;
-  readonly #ids = new ValueTable();
-  /** By the numbers of their ids. The ids that nobody requested have higher numbers. */
-  readonly #requests: readonly LogicalRequest[];
+  readonly #ids: ValueTable;
+  /** In the order of their first attempts. */
+  readonly #requests: LogicalRequest[] = [];
+  /** The requests by the numbers of their ids. */
+  readonly #byId: (LogicalRequest | undefined)[];
+  readonly #lost = new Set<LogicalRequest>();
   readonly #byScope: ReadonlyMap<unknown, readonly LogicalRequest[]>;
   readonly #matches: NonNullable<Effects['matches']>;
   readonly #counts = { effects: 0, duplicates: 0, expected: 0, ordered: 0 };
 
-  constructor(effects: Effects, findings: Findings) {
+  constructor(effects: Effects, { ids, numbers }: Numbering, findings: Findings) {
     this.#effects = effects;
     this.#findings = findings;
-    this.#matches = effects.matches ?? isSameContent;
-    this.#requests = groupRequests(effects, this.#ids);
+    this.#matches = effects.matches ?? sameValue;
+    this.#ids = ids;
+    this.#byId = new Array<LogicalRequest | undefined>(ids.values.length);
+    effects.attempts.forEach((attempt, i) => {
+      const position = effects.order === 'per-sender' ? i : undefined;
+      const known = this.#byId[numbers[i]!];
+      if (known !== undefined) known.addRetry(attempt, position);
+      else this.#requests.push((this.#byId[numbers[i]!] = new LogicalRequest(attempt, position)));
+    });
     const listedIn = this.#listedScopes();
     this.#byScope = Map.groupBy(this.#requests, (request) => identityOf(listedIn.get(request) ?? scopeOf(request)));
   }
@@ -76,11 +87,11 @@ class Comparison {
     if (deliveries !== undefined) this.#checkDeliveries(deliveries);
     const counts = { requests: this.#requests.length, retried: 0, acknowledged: 0, recovered: 0, unchecked: 0 };
     for (const request of this.#requests) {
-      if (request.attempts.length > 1) counts.retried++;
-      if (request.acknowledged === undefined) counts.recovered += Number(request.foundBy !== undefined);
+      if (request.isRetried) counts.retried++;
+      if (request.acknowledgedAt === undefined) counts.recovered += Number(request.foundBy !== undefined);
       else {
         counts.acknowledged++;
-        if (request.foundBy === undefined && !request.isLost) counts.unchecked++;
+        if (request.foundBy === undefined && !this.#lost.has(request)) counts.unchecked++;
       }
     }
     return { ...counts, ...this.#counts };
@@ -95,7 +106,7 @@ class Comparison {
     if (!this.#requests.some(isUndecided)) return scopes;
     for (const { scope, ids } of (this.#effects.reads ?? []).toSorted((a, b) => endOf(a.by) - endOf(b.by)))
       for (const id of ids) {
-        const request = this.#requests[this.#ids.idOf(id)];
+        const request = this.#byId[this.#ids.idOf(id)];
         if (request === undefined || !isUndecided(request) || scopes.has(request)) continue;
         if (request.candidates.some((attempt) => sameValue(attempt.scope, scope))) scopes.set(request, scope);
       }
@@ -103,14 +114,14 @@ class Comparison {
   }
 
   #checkReads(reads: readonly Sighting[]): void {
-    const text = new EffectSentences('reads', this.#effects.words);
+    const text = new EffectSentences('reads', this.#effects);
     // Sort by completion, so that each read is scanned after all the reads that finished before it began.
     for (const read of reads.toSorted((a, b) => endOf(a.by) - endOf(b.by))) {
       const sequence = [read];
       this.#scan(sequence, text, read);
       const start = startOf(read.by);
       for (const request of read.isComplete === true ? this.#requestsIn(read.scope) : []) {
-        const isAcknowledged = (request.acknowledged?.entry.index ?? Infinity) < start;
+        const isAcknowledged = (request.acknowledgedAt ?? Infinity) < start;
         const earlier = isAcknowledged || request.first.acknowledged === null ? undefined : request.listedBy;
         if (!isAcknowledged && (earlier === undefined || endOf(earlier.by) > start)) continue;
         this.#counts.expected++;
@@ -120,16 +131,16 @@ class Comparison {
   }
 
   #checkDeliveries(deliveries: readonly Sighting[]): void {
-    const { due = 'end', inDoubt = 0, words } = this.#effects;
-    const text = new EffectSentences('deliveries', words);
+    const { due = 'end', inDoubt = 0 } = this.#effects;
+    const text = new EffectSentences('deliveries', this.#effects);
     const missing: (readonly [LogicalRequest, () => Sentence])[] = [];
     for (const [scope, stream] of this.#streamsOf(deliveries)) {
       const latest = this.#scan(stream, text);
       if (this.#effects.isPrefix === true) continue;
       const drain = stream.findLast(({ isComplete }) => isComplete);
       for (const request of this.#requestsIn(scope)) {
-        if (request.acknowledged === undefined) continue;
-        const { index } = request.acknowledged.entry;
+        const index = request.acknowledgedAt;
+        if (index === undefined) continue;
         const sighting = request.foundIn === stream ? request.foundBy : undefined;
         const later = successorOf(request, latest);
         const drained = drain !== undefined && startOf(drain.by) > index ? drain : undefined;
@@ -188,7 +199,7 @@ class Comparison {
       this.#counts.effects += sighting.ids.length;
       sighting.ids.forEach((id, i) => {
         const identity = this.#ids.idOf(id);
-        const request = this.#requests[identity];
+        const request = this.#byId[identity];
         const first =
           request === undefined
             ? unrequested.get(identity)
@@ -215,7 +226,7 @@ class Comparison {
     }
     closeBefore(Infinity);
     for (const [identity, copy] of copies)
-      this.#add('duplicate', () => text.duplicate(copy.id, copy.sightings, this.#requests[identity]));
+      this.#add('duplicate', () => text.duplicate(copy.id, copy.sightings, this.#byId[identity]));
     return completed;
   }
 
@@ -225,15 +236,16 @@ class Comparison {
    */
   #checkEffect(seen: Seen, position: number, text: EffectSentences): boolean {
     const { request, sighting } = seen;
-    const { attempts, first, candidates } = request;
+    const { first, isRetried } = request;
     const end = endOf(sighting.by);
     if (first.operation.outcome === 'fail' || startOf(first.operation) > end) {
-      const begun = attempts.filter(({ operation }) => startOf(operation) < end);
+      const begun = request.attempts.filter(({ operation }) => startOf(operation) < end);
       if (begun.length === 0) this.#add('phantom', () => text.phantom(request.id, sighting, request));
       else this.#add('failed', () => text.failed(seen, begun));
     }
     const isExplained = (matches: (attempt: Attempt) => boolean): boolean => {
-      if (attempts.length === 1) return matches(first);
+      if (!isRetried) return matches(first);
+      const { attempts, candidates } = request;
       // An attempt that began after the effect was seen cannot be its cause.
       const causes = attempts.filter(({ operation }) => operation.outcome !== 'fail' && startOf(operation) < end);
       if (causes.length === 0) return candidates.some(matches);
@@ -250,7 +262,7 @@ class Comparison {
     if (first.operation.outcome === 'fail') return isInScope;
     if (contents !== undefined && !isExplained(matches))
       this.#add('altered', () => text.altered(seen, content, matches));
-    else if (isInScope && attempts.length > 1) {
+    else if (isInScope && isRetried) {
       this.#checkRefusals(seen, matches, text);
       if (!text.isAboutDeliveries) this.#checkSameListing(seen, content, text);
     }
@@ -297,7 +309,7 @@ class Comparison {
   }
 
   #addLost(request: LogicalRequest, describe: () => Sentence): void {
-    request.isLost = true;
+    this.#lost.add(request);
     this.#add('lost', describe);
   }
 
@@ -307,14 +319,15 @@ class Comparison {
   }
 }
 
-/** Whether a request was retried but never acknowledged, so that it is unknown which attempt took effect. */
-function isUndecided({ acknowledged, attempts }: LogicalRequest): boolean {
-  return acknowledged === undefined && attempts.length > 1;
+/** Whether a request was retried in another scope but never acknowledged, so that the scope of its effect is unknown. */
+function isUndecided(request: LogicalRequest): boolean {
+  if (request.acknowledgedAt !== undefined || !request.isRetried) return false;
+  return request.attempts.some(({ scope }) => scope !== request.first.scope);
 }
 
 /** The scope in which the effect of a request is expected. */
 function scopeOf({ acknowledged, first }: LogicalRequest): unknown {
-  return (acknowledged?.attempt ?? first).scope;
+  return (acknowledged ?? first).scope;
 }
 
 function keepLatest(latest: Latest, seen: Seen): void {

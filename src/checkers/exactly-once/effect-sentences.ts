@@ -3,7 +3,8 @@ import { isInvocation, withEvidence } from '../core/findings.ts';
 import { endOf, startOf } from '../core/operations/precedence.ts';
 import { resultOf } from '../core/operations/values.ts';
 import type { Anomaly } from '../core/verdict.ts';
-import { type Attempt, belongsIn, type EffectWords, type LogicalRequest, type Sighting } from './effects.ts';
+import { type Attempt, belongsIn, type Effects, type EffectWords, type Sighting } from './effects.ts';
+import { acknowledgementOf, type LogicalRequest } from './logical-request.ts';
 
 /** A request's effect, and the read or delivery in which it was seen. */
 export interface Seen {
@@ -14,11 +15,13 @@ export interface Seen {
 /** Builds the anomaly sentences for reads or for deliveries. */
 export class EffectSentences {
   readonly #words: EffectWords;
+  readonly #shownOf: NonNullable<Effects['shownOf']>;
   /** Undefined for reads. */
   readonly #verb: Sentence | undefined;
 
-  constructor(about: 'reads' | 'deliveries', words: EffectWords = {}) {
+  constructor(about: 'reads' | 'deliveries', { words = {}, shownOf = (content) => content }: Effects) {
     this.#words = words;
+    this.#shownOf = shownOf;
     this.#verb = about === 'reads' ? undefined : (words.verb ?? sentence`delivered`);
   }
 
@@ -134,7 +137,8 @@ export class EffectSentences {
 
   #content(value: unknown): Sentence {
     const name = this.#words.content;
-    return name === undefined ? cite.value(value) : sentence`${name} ${cite.value(value)}`;
+    const shown = cite.value(this.#shownOf(value));
+    return name === undefined ? shown : sentence`${name} ${shown}`;
   }
 
   #name(id: unknown): Sentence {
@@ -163,8 +167,8 @@ function causesOf(
 }
 
 function acknowledged(request: LogicalRequest): Sentence {
-  const { attempt, entry } = request.acknowledged!;
-  return sentence`${attempt.operation} was acknowledged${cite.entries(entry)}`;
+  const attempt = request.acknowledged!;
+  return sentence`${attempt.operation} was acknowledged${cite.entries(acknowledgementOf(attempt)!)}`;
 }
 
 function sourceOf({ by }: Sighting): Sentence {

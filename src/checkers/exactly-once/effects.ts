@@ -1,4 +1,4 @@
-import { identityOf, isPlainObject, sameValue, type ValueTable } from '../../history/canonical.ts';
+import { sameValue } from '../../history/canonical.ts';
 import type { Invocation } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.generated.ts';
 import type { Sentence } from '../../history/text/sentence.ts';
@@ -81,6 +81,8 @@ export interface Effects {
   /** Maps each anomaly to the kind that it is reported as. Anomalies that are not listed are not reported. */
   readonly kinds: Readonly<Partial<Record<EffectAnomaly, string>>>;
   readonly words?: EffectWords;
+  /** Selects what a message shows of a content. Default: all of it. */
+  readonly shownOf?: (content: unknown) => unknown;
   /**
    * Whether the history is still being recorded. If so, a missing delivery does not count as lost, and any attempt that
    * has not failed may still turn out to be the cause of an effect. Default: false.
@@ -88,108 +90,7 @@ export interface Effects {
   readonly isPrefix?: boolean;
 }
 
-/** A logical request, made up of all the attempts that share an id. */
-export interface LogicalRequest {
-  readonly id: unknown;
-  readonly attempts: readonly Attempt[];
-  /** The first attempt that did not fail; the first one, if all failed. */
-  readonly first: Attempt;
-  /**
-   * The attempts that may have caused the effect: the successful attempts if there are any, otherwise the attempts that
-   * did not fail, and otherwise all attempts.
-   */
-  readonly candidates: readonly Attempt[];
-  /** The earliest acknowledgement. */
-  readonly acknowledged: { readonly attempt: Attempt; readonly entry: Operation } | undefined;
-  /**
-   * Identifies the group within which requests are ordered, such as one sender's requests. Within a lane, `a` must take
-   * effect before `b` if `a.until < b.from`.
-   */
-  readonly lane: unknown;
-  readonly from: number;
-  readonly until: number;
-  // The remaining fields are scratch state for a comparison. The same effects appear in many reads, so storing the
-  // state here is much cheaper than building a map for each read.
-  /**
-   * `foundIn` is the most recently scanned sequence of sightings that contained the effect, and `foundBy` is the
-   * effect's first sighting in that sequence.
-   */
-  foundIn: readonly Sighting[] | undefined;
-  foundBy: Sighting | undefined;
-  /** The read that completed first among those that listed the effect, and the content that it showed. */
-  listedBy: Sighting | undefined;
-  listedContent: unknown;
-  isLost: boolean;
-}
-
-/**
- * The requests, by the numbers of their ids. O(attempts).
- *
- * @param ids an empty table, which gets the ids
- */
-export function groupRequests({ attempts, order }: Effects, ids: ValueTable): readonly LogicalRequest[] {
-  const positions = order === 'per-sender' ? new Map(attempts.map((attempt, i) => [attempt, i])) : undefined;
-  const groups: Attempt[][] = [];
-  for (const attempt of attempts) {
-    const id = ids.idOf(attempt.id);
-    if (id === groups.length) groups.push([attempt]);
-    else groups[id]!.push(attempt);
-  }
-  return groups.map((retries) => requestOf(retries, positions));
-}
-
-/** @param positions of all attempts, if they are ordered by sender */
-function requestOf(attempts: readonly Attempt[], positions: ReadonlyMap<Attempt, number> | undefined): LogicalRequest {
-  const first = attempts.find(isPossible) ?? attempts[0]!;
-  const acknowledged = firstAcknowledgement(attempts);
-  const position = positions?.get(first);
-  return {
-    id: first.id,
-    attempts,
-    first,
-    candidates: candidatesOf(attempts),
-    acknowledged,
-    lane: position === undefined ? undefined : identityOf(first.sender ?? first.operation.invoke.process),
-    from: position ?? first.operation.invoke.index,
-    until: position ?? acknowledged?.entry.index ?? Infinity,
-    foundIn: undefined,
-    foundBy: undefined,
-    listedBy: undefined,
-    listedContent: undefined,
-    isLost: false,
-  };
-}
-
-function isPossible({ operation }: Attempt): boolean {
-  return operation.outcome !== 'fail';
-}
-
-function candidatesOf(retries: readonly Attempt[]): readonly Attempt[] {
-  if (retries.length === 1) return retries;
-  const succeeded = retries.filter(({ operation }) => operation.outcome === 'ok');
-  return [succeeded, retries.filter(isPossible)].find(({ length }) => length > 0) ?? retries;
-}
-
-function firstAcknowledgement(attempts: readonly Attempt[]): LogicalRequest['acknowledged'] {
-  let earliest: LogicalRequest['acknowledged'];
-  for (const attempt of attempts) {
-    const { operation, acknowledged: entry = operation.outcome === 'ok' ? operation.completion : null } = attempt;
-    if (entry && entry.index < (earliest?.entry.index ?? Infinity)) earliest = { attempt, entry };
-  }
-  return earliest;
-}
-
 /** Whether the effect of an attempt belongs in a scope. */
 export function belongsIn(attempt: Attempt, scope: unknown): boolean {
   return scope === undefined || attempt.scope === undefined || sameValue(attempt.scope, scope);
-}
-
-/** Whether two contents are equal. Flat objects, the common case, are compared without serializing. */
-export function isSameContent(content: unknown, found: unknown): boolean {
-  const isFlatCopy =
-    isPlainObject(content) &&
-    isPlainObject(found) &&
-    Object.keys(content).every((name) => content[name] === found[name]) &&
-    Object.keys(found).every((name) => name in content);
-  return isFlatCopy || sameValue(content, found);
 }

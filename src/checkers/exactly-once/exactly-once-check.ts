@@ -1,10 +1,11 @@
 import { assume } from '../../history/assumption.ts';
-import { canonicalText, identityOf } from '../../history/canonical.ts';
+import { canonicalText, identityOf, ValueTable } from '../../history/canonical.ts';
 import type { Invocation } from '../../history/history.ts';
 import { show } from '../../history/history-error.ts';
 import type { Operation } from '../../history/operation.generated.ts';
 import { countOf, listText } from '../../history/text/plain-text.ts';
 import { isFields } from '../../history/text/values.ts';
+import { doubled } from '../../history/value-column.ts';
 import { withAssumptions } from '../core/assumptions.ts';
 import { Findings, isInvocation } from '../core/findings.ts';
 import { ifViolated, type IncrementalCheck } from '../core/online/incremental-check.ts';
@@ -12,7 +13,7 @@ import { FinalReads, isMarkedFinal, unreadWrites } from '../core/operations/fina
 import { startOf } from '../core/operations/precedence.ts';
 import { resultOf, valueError } from '../core/operations/values.ts';
 import { type Verdict, type Violated, withHints } from '../core/verdict.ts';
-import { compareEffects, type EffectCounts } from './compare-effects.ts';
+import { Comparison, type EffectCounts } from './compare-effects.ts';
 import type { Attempt, Effects, Sighting } from './effects.ts';
 import { access, type EffectSource, type ExactlyOnceOptions, type SightingSource } from './options.ts';
 import { hasRepeat, reasonWithoutRepeat, REPEATED_REQUEST } from './repeats.ts';
@@ -25,18 +26,24 @@ const ADVICE_ON_END = 'End the test by reading or draining everything';
 /** The counters that are summed over all sightings, and so need correcting when reads are reduced. */
 const SUMS = ['effects', 'duplicates', 'expected'] as const;
 
+export type CheckedOptions = ExactlyOnceOptions & Pick<Effects, 'shownOf'>;
+
 /**
  * Collects requests and sightings for `compareEffects`. To save memory, a read that has been checked is reduced: only
  * the effects that it was the first to list are kept.
  */
 export class ExactlyOnceCheck implements IncrementalCheck {
-  readonly #options: ExactlyOnceOptions;
+  /** Numbers the ids of requests. Others may add ids to it. */
+  readonly ids: ValueTable = new ValueTable();
+  readonly #options: CheckedOptions;
   readonly #kinds: Effects['kinds'];
   readonly #maxInDoubt: number;
   readonly #noRepeat: string | undefined;
   readonly #complete: NonNullable<NonNullable<ExactlyOnceOptions['reads']>['complete']>;
   readonly #finals: FinalReads<Sighting['by']>;
   readonly #attempts: Attempt[] = [];
+  /** For each attempt, the number of its id. */
+  #numbers = new Int32Array(16);
   readonly #deliveries: Sighting[] = [];
   readonly #deliveryIds = new Set<unknown>();
   /**
@@ -71,7 +78,7 @@ export class ExactlyOnceCheck implements IncrementalCheck {
    */
   #hasMovedRequest = false;
 
-  constructor(options: ExactlyOnceOptions, kinds: Effects['kinds'], maxInDoubt: number) {
+  constructor(options: CheckedOptions, kinds: Effects['kinds'], maxInDoubt: number) {
     this.#options = options;
     this.#kinds = kinds;
     this.#maxInDoubt = maxInDoubt;
@@ -86,7 +93,7 @@ export class ExactlyOnceCheck implements IncrementalCheck {
     const { f } = call.invoke;
     this.#names.add(f);
     const attempts = this.#selects(requests, f, false) ? attemptsOf(call, requests) : [];
-    for (const one of attempts) this.#attempts.push(one);
+    for (const one of attempts) this.#addAttempt(one);
     this.#noteUpdates(attempts);
     const isRead = this.#selects(reads, f, false);
     const isDelivery = this.#selects(deliveries, f, false);
@@ -150,6 +157,12 @@ export class ExactlyOnceCheck implements IncrementalCheck {
     ]);
   }
 
+  #addAttempt(attempt: Attempt): void {
+    const position = this.#attempts.push(attempt) - 1;
+    if (position === this.#numbers.length) this.#numbers = doubled(this.#numbers);
+    this.#numbers[position] = this.ids.idOf(attempt.id);
+  }
+
   #noteMarks(read: Sighting['by']): void {
     if (this.#complete === 'final') this.#finals.noteMarks(read);
   }
@@ -184,14 +197,14 @@ export class ExactlyOnceCheck implements IncrementalCheck {
   }
 
   /** The attempts whose effects a later read or a delivery could show. */
-  #followedAttempts(): readonly Attempt[] {
-    if (this.#options.deliveries !== undefined) return this.#attempts;
+  #followedAttempts(): IteratorObject<Attempt> {
+    if (this.#options.deliveries !== undefined) return this.#attempts.values();
     const starts = new Map([...this.#lastReads()].map(({ by, scope }) => [identityOf(scope), startOf(by)]));
     const latest = [...starts.values()].reduce((a, b) => Math.max(a, b), -1);
     const ofAllScopes = starts.get(undefined) ?? -1;
     const lastReadOf = (scope: unknown): number =>
       scope === undefined ? latest : Math.max(starts.get(identityOf(scope)) ?? -1, ofAllScopes);
-    return this.#attempts.filter(({ operation, scope }) => lastReadOf(scope) > startOf(operation));
+    return this.#attempts.values().filter(({ operation, scope }) => lastReadOf(scope) > startOf(operation));
   }
 
   /** Updates `#hasMovedRequest`, which only the check of an incomplete history needs. */
@@ -239,7 +252,7 @@ export class ExactlyOnceCheck implements IncrementalCheck {
   }
 
   #compare(isPrefix: boolean, unmarkedFinals: readonly Sighting['by'][], findings: Findings): EffectCounts {
-    const { requests, reads, deliveries, order, words, matches, atLeastOnce = false } = this.#options;
+    const { requests, reads, deliveries, order, words, matches, shownOf, atLeastOnce = false } = this.#options;
     const { due = 'end' } = deliveries ?? {};
     const last = new Set(unmarkedFinals);
     const marked = this.#reads.map((read) => ({
@@ -249,7 +262,7 @@ export class ExactlyOnceCheck implements IncrementalCheck {
     // The order may still change while the history is incomplete: an attempt that fails later can move its request, and
     // a pending delivery can turn out to be an item's first delivery.
     const isOrderFinal = !isPrefix || (order === 'real-time' && !(atLeastOnce && deliveries !== undefined));
-    const counts = compareEffects(
+    const counts = new Comparison(
       {
         attempts: this.#attempts,
         ...(reads && { reads: [...this.#reduced, ...marked] }),
@@ -260,11 +273,13 @@ export class ExactlyOnceCheck implements IncrementalCheck {
         ...(requests.finalErrors && { finalErrors: requests.finalErrors }),
         ...(words && { words }),
         ...(matches && { matches }),
+        ...(shownOf && { shownOf }),
         kinds: this.#kinds,
         isPrefix,
       },
+      { ids: this.ids, numbers: this.#numbers },
       findings,
-    );
+    ).run();
     for (const name of SUMS) counts[name] += this.#removed[name];
     return counts;
   }
@@ -282,12 +297,13 @@ export class ExactlyOnceCheck implements IncrementalCheck {
    */
   #reduceReads(): boolean {
     const last = this.#lastReads();
+    const { shownOf = (content) => content } = this.#options;
     const reads = this.#reads;
     this.#reads = reads.filter((read) => last.has(read));
     for (const read of reads) {
       const { by, scope, ids, contents } = read;
       const isNew = ids.map((id, i) => {
-        const text = canonicalText([scope, id, contents?.[i]]);
+        const text = canonicalText([scope, id, contents && shownOf(contents[i])]);
         if (!this.#listed.has(text)) this.#listed.set(text, startOf(by));
         return this.#listed.get(text) === startOf(by);
       });

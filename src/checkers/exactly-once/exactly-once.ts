@@ -2,7 +2,7 @@ import { checkOptions } from '../../support/options.ts';
 import type { Guarantee } from '../core/guarantee.ts';
 import { checkedOnline } from '../core/online/incremental-check.ts';
 import type { EffectAnomaly } from './effects.ts';
-import { ExactlyOnceCheck } from './exactly-once-check.ts';
+import { type CheckedOptions, ExactlyOnceCheck } from './exactly-once-check.ts';
 import { EXACTLY_ONCE_OPTIONS, type ExactlyOnceOptions } from './options.ts';
 
 const ANOMALIES: Readonly<Record<EffectAnomaly, string>> = {
@@ -38,11 +38,7 @@ export function exactlyOnce(options: ExactlyOnceOptions): Guarantee {
   checkOptions('exactlyOnce()', options, EXACTLY_ONCE_OPTIONS);
   validate(options);
   const { requests, reads, deliveries, order, atLeastOnce = false } = options;
-  const anomalies = Object.entries(ANOMALIES).filter(
-    ([kind]) => !(kind === 'duplicate' && atLeastOnce) && !(kind === 'reordered' && order === undefined),
-  );
-  const kinds = Object.fromEntries(anomalies.map(([kind]) => [kind, kind]));
-  const maxInDoubt = deliveries?.maxInDoubt ?? (atLeastOnce ? 0 : 1);
+  const maxInDoubt = maxInDoubtOf(options);
   const inOrder = order === undefined ? '' : ` in ${order} order`;
   return {
     name: options.name ?? (atLeastOnce ? 'at-least-once' : 'exactly-once'),
@@ -55,12 +51,28 @@ export function exactlyOnce(options: ExactlyOnceOptions): Guarantee {
       requests.f,
       ...[reads, deliveries].map((one) => (one === undefined || one.observed ? [] : one.f)),
     ].flat(),
-    anomalies: Object.fromEntries(anomalies),
+    anomalies: Object.fromEntries(anomaliesOf(options)),
     ...checkedOnline(
       `every request and delivery, since either can be repeated at any time, and ${order === undefined ? 'the latest read of each scope' : 'every read'}`,
-      () => new ExactlyOnceCheck(options, kinds, maxInDoubt),
+      () => startExactlyOnce(options),
     ),
   };
+}
+
+/** The check behind {@link exactlyOnce}, for options that are known to be valid. */
+export function startExactlyOnce(options: CheckedOptions): ExactlyOnceCheck {
+  const kinds = Object.fromEntries(anomaliesOf(options).map(([kind]) => [kind, kind]));
+  return new ExactlyOnceCheck(options, kinds, maxInDoubtOf(options));
+}
+
+function anomaliesOf({ order, atLeastOnce = false }: ExactlyOnceOptions): readonly (readonly [string, string])[] {
+  return Object.entries(ANOMALIES).filter(
+    ([kind]) => !(kind === 'duplicate' && atLeastOnce) && !(kind === 'reordered' && order === undefined),
+  );
+}
+
+function maxInDoubtOf({ deliveries, atLeastOnce = false }: ExactlyOnceOptions): number {
+  return deliveries?.maxInDoubt ?? (atLeastOnce ? 0 : 1);
 }
 
 function validate({ requests, reads, deliveries, matches }: ExactlyOnceOptions): void {

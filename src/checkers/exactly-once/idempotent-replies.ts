@@ -1,9 +1,10 @@
-import { canonicalText, sameValue, ValueTable } from '../../history/canonical.ts';
+import { canonicalText, isShallowCopy, sameValue, ValueTable } from '../../history/canonical.ts';
 import { isErrorAmong } from '../../history/error-names.ts';
 import type { Invocation } from '../../history/history.ts';
 import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
 import { isFields } from '../../history/text/values.ts';
 import { checkOptions, is } from '../../support/options.ts';
+import { type Few, withMember } from '../core/few.ts';
 import { Findings } from '../core/findings.ts';
 import type { Guarantee } from '../core/guarantee.ts';
 import { checkedOnline, ifViolated, type IncrementalCheck } from '../core/online/incremental-check.ts';
@@ -70,20 +71,22 @@ function startCheck(options: IdempotencyOptions): IncrementalCheck {
   const { f, key } = options;
   const names = [f].flat();
   const keys = new ValueTable();
-  const byKey: Invocation[][] = [];
-  const changed: (readonly Invocation[])[] = [];
+  const byKey: Few<Invocation>[] = [];
+  /** The keys with a completion since the last call of `violation`. A complete history is checked without any. */
+  let changed: Set<number> | undefined;
   const end = (): Verdict => compareAttempts(byKey, options);
   return {
     invoke(call) {
       if (!names.includes(call.invoke.f)) return undefined;
       const id = keys.idOf(access(key, call.invoke.value, call.invoke, 'key'));
-      if (id === byKey.length) byKey.push([call]);
-      else byKey[id]!.push(call);
-      return () => void changed.push(byKey[id]!);
+      byKey[id] = withMember(byKey[id], call);
+      return () => void changed?.add(id);
     },
     violation() {
-      const isViolated =
-        changed.length > 0 && compareAttempts(new Set(changed.splice(0)), options).verdict === 'violated';
+      if (changed?.size === 0) return undefined;
+      const suspects = changed === undefined ? byKey : [...changed].map((id) => byKey[id]!);
+      changed = new Set();
+      const isViolated = compareAttempts(suspects, options).verdict === 'violated';
       return isViolated ? ifViolated(end()) : undefined;
     },
     end,
@@ -95,14 +98,14 @@ function startCheck(options: IdempotencyOptions): IncrementalCheck {
  * is safe to call on an incomplete history.
  * @param keys the attempts, grouped by key
  */
-function compareAttempts(keys: Iterable<readonly Invocation[]>, options: IdempotencyOptions): Verdict {
+function compareAttempts(keys: readonly Few<Invocation>[], options: IdempotencyOptions): Verdict {
   const { finalErrors = [], matches = sameValue, isResultListed = false } = options;
   const findings = new Findings();
   let hasAnsweredRetry = false;
   const exercised = { repeatedKeys: 0, repliesCompared: 0, mismatchesRefused: 0 };
   for (const attempts of keys) {
-    if (attempts.length === 1) {
-      if (attempts[0]!.outcome === 'ok') compareReply(attempts[0]!, matches, findings);
+    if (!Array.isArray(attempts)) {
+      if (attempts.outcome === 'ok') compareReply(attempts, matches, findings);
       continue;
     }
     exercised.repeatedKeys++;
@@ -129,7 +132,7 @@ function compareAttempts(keys: Iterable<readonly Invocation[]>, options: Idempot
 }
 
 function compareSuccesses(first: Invocation, other: Invocation, findings: Findings): void {
-  if (parametersOf(other) !== parametersOf(first))
+  if (!isShallowCopy(other.invoke.value, first.invoke.value) && parametersOf(other) !== parametersOf(first))
     findings.add('mismatch-accepted', () => {
       return sentence`${first} and ${other} both succeeded, although they are different requests with the same key.`;
     });

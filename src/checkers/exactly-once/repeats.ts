@@ -25,7 +25,7 @@ export function reasonWithoutRepeat(options: ExactlyOnceOptions): string | undef
  *
  * @param observed the identities of the ids in observations of repeats
  */
-export function hasRepeat(attempts: readonly Attempt[], observed: ReadonlySet<unknown>): boolean {
+export function hasRepeat(attempts: IteratorObject<Attempt>, observed: ReadonlySet<unknown>): boolean {
   const sent = new Map<unknown, Attempt[]>();
   // Further attempts can't undo a repeat, so the first one ends the search.
   return attempts.some((attempt) => {

@@ -1,9 +1,10 @@
-import { canonicalText, identityOf, sameValue, setOwn, ValueTable } from '../../history/canonical.ts';
+import { canonicalText, identityOf, sameValue, setOwn, type ValueTable } from '../../history/canonical.ts';
 import type { Invocation } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.generated.ts';
 import { listText } from '../../history/text/plain-text.ts';
 import { cite, sentence } from '../../history/text/sentence.ts';
 import { type Fields, isFields } from '../../history/text/values.ts';
+import { type Few, membersOf, withMember } from '../core/few.ts';
 import type { Findings } from '../core/findings.ts';
 import { type FinalReadOptions, FinalReads, isMarkedFinal } from '../core/operations/final-reads.ts';
 import { endOf, startOf } from '../core/operations/precedence.ts';
@@ -13,22 +14,24 @@ import { isAsAsked, ORDER_FIELDS, type Status, paymentStatus } from './payment-v
 /** Selects what identifies a payment. */
 export type IdOf = (payment: Fields, entry: Operation) => unknown;
 
-/** What the history says about one charge or refund. */
+/** What the history says about one charge or refund. Few payments get the optional fields, so they take no room. */
 export interface Payment {
   readonly key: unknown;
-  attempts: Invocation[];
+  attempts: Few<Invocation> | undefined;
   /** The first successful attempt, or list, which proves that money moved. */
   provenBy: Invocation | undefined;
-  /** The row, if that proof is a list. */
-  provenAs: Fields | undefined;
+  /** The first successful attempt, unless a list had shown the payment before. */
+  answeredBy: Invocation | undefined;
+  /** The row, if the proof is a list. */
+  provenAs?: Fields;
   /** The first successful attempt whose reply says that it is pending, so that it may still fail. */
-  acceptedBy: Invocation | undefined;
+  acceptedBy?: Invocation | undefined;
   /** Whether a list shows that it failed after it was accepted. */
-  hasFailed: boolean;
+  hasFailed?: true;
   /** The first list that shows it as refunded. */
-  refundedIn: Invocation | undefined;
-  /** The first value that a reply or a list gave for each of the `FIXED_FIELDS`. */
-  shown: ShownFields | undefined;
+  refundedIn?: Invocation;
+  /** The first value that a reply or a list gave for each of the `FIXED_FIELDS` that the reply of `answeredBy` lacks. */
+  shown?: ShownFields;
 }
 
 /** A field of a reply or a row. */
@@ -54,7 +57,7 @@ interface UnpaidRow {
 }
 
 /** A list, and the payments that it shows. */
-export type ShownList = readonly [Invocation, ReadonlySet<Payment>];
+export type ShownList = readonly [Invocation, readonly Payment[]];
 
 export type FindFinalList = (without: Payment, account: unknown, after: number) => Invocation | undefined;
 
@@ -65,7 +68,14 @@ export function askedIn({ invoke }: Invocation): Fields {
   return isFields(invoke.value) ? invoke.value : {};
 }
 
-export function firstShown({ shown }: Payment, name: string): ShownField | undefined {
+function replyTo(attempt: Invocation): Fields {
+  const { value } = resultOf(attempt);
+  return isFields(value) ? value : {};
+}
+
+export function firstShown({ answeredBy, shown }: Payment, name: string): ShownField | undefined {
+  const value = answeredBy && replyTo(answeredBy)[name];
+  if (value !== undefined && value !== null) return { name, value, by: answeredBy! };
   let field = shown;
   while (field !== undefined && field.name !== name) field = field.next;
   return field;
@@ -74,7 +84,7 @@ export function firstShown({ shown }: Payment, name: string): ShownField | undef
 /** The charges of a history, or its refunds. */
 export class Ledger {
   readonly payments: Payment[] = [];
-  readonly #ids = new ValueTable();
+  readonly #ids: ValueTable;
   /** The payments by the numbers of their ids. */
   readonly #byId: (Payment | undefined)[] = [];
   readonly #idOf: IdOf;
@@ -92,24 +102,23 @@ export class Ledger {
   readonly #marked = new Map<unknown, ShownList[]>();
   readonly finals: FinalReads<ShownList>;
 
-  constructor(idOf: IdOf, options: FinalReadOptions) {
+  constructor(idOf: IdOf, ids: ValueTable, options: FinalReadOptions) {
+    this.#ids = ids;
     this.#idOf = idOf;
     this.finals = new FinalReads('completeness', options);
   }
 
   addAttempt(attempt: Invocation): Payment {
     const payment = this.#paymentOf(askedIn(attempt), attempt.invoke);
-    // Most payments have one attempt, and a push to an empty array would reserve room for 17.
-    if (payment.attempts.length === 0) payment.attempts = [attempt];
-    else payment.attempts.push(attempt);
+    payment.attempts = withMember(payment.attempts, attempt);
     for (const name in askedIn(attempt)) this.#parameters.add(name);
     return payment;
   }
 
   addSuccess(payment: Payment, attempt: Invocation): void {
-    const result = resultOf(attempt);
-    const reply = isFields(result.value) ? result.value : {};
-    if (paymentStatus(reply, result) === 'pending') payment.acceptedBy ??= attempt;
+    const reply = replyTo(attempt);
+    if (payment.shown === undefined) payment.answeredBy ??= attempt;
+    if (paymentStatus(reply, resultOf(attempt)) === 'pending') payment.acceptedBy ??= attempt;
     else payment.provenBy ??= attempt;
     this.#show(payment, reply, attempt);
   }
@@ -126,11 +135,11 @@ export class Ledger {
     const { account } = askedIn(list);
     const result = resultOf(list);
     const rows = (Array.isArray(result.value) ? (result.value as Fields[]) : []).map((given) => {
-      const row: Fields = { account, ...given };
+      const row: Fields = 'account' in given ? given : { account, ...given };
       return { row, payment: this.#paymentOf(row, result), status: paymentStatus(row, result) };
     });
     const paid: Fields[] = [];
-    const listed = new Set<Payment>();
+    const listed: Payment[] = [];
     const byId = new Map<unknown, Payment>();
     for (const [payment, own] of Map.groupBy(rows, (one) => one.payment)) {
       const live = own.filter(({ status }) => status !== 'failed').length;
@@ -162,7 +171,7 @@ export class Ledger {
         const owner = byId.get(id) ?? payment;
         if (owner !== payment) this.#sharedIds.set(payment, [owner, list]);
         if ((row['id'] ?? null) !== null) byId.set(id, owner);
-        listed.add(payment);
+        listed.push(payment);
         paid.push(asked);
       }
     }
@@ -174,7 +183,8 @@ export class Ledger {
   /** The payment that was requested with a key in an account. */
   requested(account: unknown, idempotencyKey: unknown, entry: Operation): Payment | undefined {
     const payment = this.#byId[this.#ids.idOf(this.#idOf({ account, idempotencyKey }, entry))];
-    return payment?.attempts.some((attempt) => sameValue(askedIn(attempt)['account'], account)) ? payment : undefined;
+    const isInAccount = (attempt: Invocation): boolean => sameValue(askedIn(attempt)['account'], account);
+    return membersOf(payment?.attempts).some(isInAccount) ? payment : undefined;
   }
 
   /** Whether any request, reply or row has named an order. */
@@ -185,9 +195,11 @@ export class Ledger {
   /** Returns a function that finds a final list of an account that began after an index, and lacks a payment. */
   finalListsWith(unmarked: readonly ShownList[]): FindFinalList {
     const byAccount = Map.groupBy(unmarked, ([list]) => identityOf(askedIn(list)['account']));
+    const sets = new Map<readonly Payment[], ReadonlySet<Payment>>();
+    const shownIn = (listed: readonly Payment[]) => sets.getOrInsertComputed(listed, () => new Set(listed));
     return (payment, account, after) => {
       const lists = byAccount.get(identityOf(account)) ?? this.#marked.get(identityOf(account));
-      return lists?.find(([list, shown]) => startOf(list) > after && !shown.has(payment))?.[0];
+      return lists?.find(([list, listed]) => startOf(list) > after && !shownIn(listed).has(payment))?.[0];
     };
   }
 
@@ -213,7 +225,7 @@ export class Ledger {
   /** Reports the rows that no attempt explains, and the ids and currencies that changed. */
   findAnomalies(findings: Findings): void {
     for (const { payment, row, status, copies, list } of this.#unpaid.values()) {
-      const begun = payment.attempts.filter((attempt) => {
+      const begun = membersOf(payment.attempts).filter((attempt) => {
         const request = askedIn(attempt);
         return startOf(attempt) < endOf(list) && isAsAsked(request, row) && isAsAsked(request, askedIn(list));
       });
@@ -243,6 +255,8 @@ export class Ledger {
 
   #parametersIn(row: Fields): Fields {
     const asked: Record<string, unknown> = {};
+    // Messages show the account first.
+    asked['account'] = row['account'];
     for (const name in row) {
       this.#columns.add(name);
       if (name !== 'status' && this.#parameters.has(name)) setOwn(asked, name, row[name]);
@@ -256,13 +270,9 @@ export class Ledger {
     if (known !== undefined) return known;
     const payment: Payment = {
       key: fields['idempotencyKey'],
-      attempts: [],
+      attempts: undefined,
       provenBy: undefined,
-      provenAs: undefined,
-      acceptedBy: undefined,
-      hasFailed: false,
-      refundedIn: undefined,
-      shown: undefined,
+      answeredBy: undefined,
     };
     this.#byId[id] = payment;
     this.payments.push(payment);
@@ -278,8 +288,9 @@ export class Ledger {
       if (first === undefined) payment.shown = { name, value, by, next: payment.shown };
       if (first === undefined || sameValue(first.value, value)) continue;
       // Other checks compare two replies, and anything that was requested.
-      if (payment.attempts.includes(by) && payment.attempts.includes(first.by)) continue;
-      if (payment.attempts.some((attempt) => (askedIn(attempt)[name] ?? null) !== null)) continue;
+      const attempts = membersOf(payment.attempts);
+      if (attempts.includes(by) && attempts.includes(first.by)) continue;
+      if (attempts.some((attempt) => (askedIn(attempt)[name] ?? null) !== null)) continue;
       if (!this.#changes.has(payment)) this.#changes.set(payment, { name, value, by });
     }
   }
@@ -287,7 +298,7 @@ export class Ledger {
 
 /** The attempts that may have moved the money of a payment. Once the payment is proven, this list can only shrink. */
 export function possibleCausesOf({ attempts, provenBy, provenAs }: Payment): readonly Invocation[] {
-  const possible = attempts.filter(({ outcome }) => outcome !== 'fail');
+  const possible = membersOf(attempts).filter(({ outcome }) => outcome !== 'fail');
   if (provenBy === undefined) return possible;
   const begun = possible.filter((attempt) => startOf(attempt) <= endOf(provenBy));
   if (provenAs === undefined) return begun.filter((attempt) => sameValue(askedIn(attempt), askedIn(provenBy)));

@@ -1,5 +1,5 @@
 import { assume } from '../../history/assumption.ts';
-import { identityOf, setOwn } from '../../history/canonical.ts';
+import { identityOf } from '../../history/canonical.ts';
 import { effectF } from '../../history/effects.ts';
 import type { Invocation } from '../../history/history.ts';
 import { show } from '../../history/history-error.ts';
@@ -10,6 +10,7 @@ import { sentence } from '../../history/text/sentence.ts';
 import { type Fields, isFields } from '../../history/text/values.ts';
 import { UsageError } from '../../support/errors.ts';
 import { withAssumptions } from '../core/assumptions.ts';
+import { membersOf } from '../core/few.ts';
 import { Findings } from '../core/findings.ts';
 import type { Guarantee } from '../core/guarantee.ts';
 import { checkedOnline, ifViolated, type IncrementalCheck, overriding } from '../core/online/incremental-check.ts';
@@ -17,15 +18,17 @@ import { type FinalReadOptions, startsFinalPhase } from '../core/operations/fina
 import { type CallRules, validated } from '../core/operations/validated.ts';
 import { valueError } from '../core/operations/values.ts';
 import { type Exercised, type Verdict, verdictOf, type Violated, withHints } from '../core/verdict.ts';
-import { exactlyOnce } from '../exactly-once/exactly-once.ts';
-import { type ExactlyOnceCheck, NEWS_PER_COMPARISON } from '../exactly-once/exactly-once-check.ts';
+import { exactlyOnce, startExactlyOnce } from '../exactly-once/exactly-once.ts';
+import { NEWS_PER_COMPARISON } from '../exactly-once/exactly-once-check.ts';
 import { idempotentReplies } from '../exactly-once/idempotent-replies.ts';
+import type { ExactlyOnceOptions } from '../exactly-once/options.ts';
 import { namingChargesByKey } from './charge-names.ts';
 import { askedIn, type FindFinalList, type IdOf, Ledger } from './ledger.ts';
 import { type MutableCall, normalizing, requiringFields } from './normalizing.ts';
 import { keyingByOrder } from './order-keys.ts';
 import {
   ADVICE_ON_NAMES,
+  hasAskedTerms,
   isAsAsked,
   isName,
   DECLINED,
@@ -34,6 +37,7 @@ import {
   ORDER_FIELDS,
   REQUEST_SHAPES,
   paymentStatus,
+  termsOf,
 } from './payment-values.ts';
 import { checkRefundsAndOrders } from './refunds-and-orders.ts';
 
@@ -86,7 +90,7 @@ export function paymentGuarantees(design: PaymentDesign, hasProvider: boolean): 
     if (!isFields(payment) || payment['idempotencyKey'] === undefined) throw missingKey(payment, entry);
     return keysPerAccount ? [payment['account'], payment['idempotencyKey']] : payment['idempotencyKey'];
   };
-  const charges = ofCharges(listedOnce('charge', idOf, design));
+  const charges = ofCharges(exactlyOnce(listedOnce('charge', idOf, design)));
   const listed: Guarantee = {
     ...charges,
     anomalies: { ...charges.anomalies, ...ANOMALIES },
@@ -134,25 +138,18 @@ function ofCharges(guarantee: Guarantee): Guarantee {
   return { ...guarantee, anomalies, property: { name: 'exactly-once-charging', of: 'charges' } };
 }
 
-function listedOnce(f: keyof typeof LIST_OF, idOf: IdOf, design: PaymentDesign): Guarantee {
+function listedOnce(f: keyof typeof LIST_OF, idOf: IdOf, design: PaymentDesign): ExactlyOnceOptions {
   const { lastReadsFinal, allowUnreadWrites } = design;
-  const fields = { id: idOf, content: termsOf, scope: 'account' };
-  return exactlyOnce({
+  const fields = { id: idOf, content: (payment: Fields) => payment, scope: 'account' };
+  return {
     requests: { f, ...fields, finalErrors: [DECLINED] },
     reads: { f: LIST_OF[f], ...fields },
-    matches: isAsAsked,
+    matches: (asked, found) => hasAskedTerms(asked as Fields, found as Fields),
     requireRepeat: f === 'charge',
     lastReadsFinal,
     allowUnreadWrites,
     words: { noun: f === 'charge' ? sentence`charge` : sentence`refund` },
-  });
-}
-
-/** The fields of a payment, except for its key and its account. */
-function termsOf(payment: Fields): Fields {
-  const terms: Record<string, unknown> = {};
-  for (const name in payment) if (name !== 'idempotencyKey' && name !== 'account') setOwn(terms, name, payment[name]);
-  return terms;
+  };
 }
 
 /** Lets the reply to a retry report that a pending payment has succeeded since. */
@@ -164,9 +161,10 @@ function asSettled(reply: unknown, entry: Operation, isStatusIgnored: boolean): 
 }
 
 /** Fills a ledger with the charges or the refunds, and checks that the rows which moved money appear exactly once. */
-function checkingLedger(f: keyof typeof LIST_OF, idOf: IdOf, design: PaymentDesign, ledger: Ledger): IncrementalCheck {
-  const check = listedOnce(f, idOf, design).online!.start() as ExactlyOnceCheck;
-  return overriding(check, {
+function checkingLedger(f: keyof typeof LIST_OF, idOf: IdOf, design: PaymentDesign): [Ledger, IncrementalCheck] {
+  const check = startExactlyOnce({ ...listedOnce(f, idOf, design), shownOf: (payment) => termsOf(payment as Fields) });
+  const ledger = new Ledger(idOf, check.ids, design);
+  const filling = overriding(check, {
     invoke(call) {
       if (call.invoke.f === f) {
         const complete = check.invoke(call);
@@ -194,6 +192,7 @@ function checkingLedger(f: keyof typeof LIST_OF, idOf: IdOf, design: PaymentDesi
       };
     },
   });
+  return [ledger, filling];
 }
 
 class PaymentCheck implements IncrementalCheck {
@@ -207,10 +206,8 @@ class PaymentCheck implements IncrementalCheck {
   #news = 0;
 
   constructor(idOf: IdOf, design: PaymentDesign) {
-    this.#charges = new Ledger(idOf, design);
-    this.#refunds = new Ledger(idOf, design);
-    this.#chargesOnce = checkingLedger('charge', idOf, design, this.#charges);
-    this.#refundsOnce = checkingLedger('refund', idOf, design, this.#refunds);
+    [this.#charges, this.#chargesOnce] = checkingLedger('charge', idOf, design);
+    [this.#refunds, this.#refundsOnce] = checkingLedger('refund', idOf, design);
     this.#ignored = design.ignoreFields ?? [];
     this.#oneChargePerOrder = design.oneChargePerOrder ?? false;
   }
@@ -297,7 +294,8 @@ class PaymentCheck implements IncrementalCheck {
 
   /** Whether one key succeeded in several accounts. */
   #sharesKeys(): boolean {
-    return this.#charges.payments.some(({ attempts }) => {
+    return this.#charges.payments.some((payment) => {
+      const attempts = membersOf(payment.attempts);
       if (attempts.length < 2) return false;
       const accepted = attempts.filter(({ outcome }) => outcome !== 'fail');
       return new Set(accepted.map((attempt) => identityOf(askedIn(attempt)['account']))).size > 1;

@@ -1,5 +1,5 @@
 // The values of payment operations: what they must look like, and which differences between them matter.
-import { sameValue } from '../../history/canonical.ts';
+import { sameValue, setOwn } from '../../history/canonical.ts';
 import { show } from '../../history/history-error.ts';
 import type { Operation } from '../../history/operation.generated.ts';
 import { LIST_OF, STATUSES } from '../../history/payment-names.ts';
@@ -162,10 +162,27 @@ export function isAsAsked(asked: unknown, found: unknown): boolean {
   if (Array.isArray(asked) && Array.isArray(found))
     return asked.length === found.length && asked.every((item, i) => isAsAsked(item, found[i]));
   if (!isFields(asked) || !isFields(found)) return asked === null || sameValue(asked, found);
-  for (const name in asked) {
-    const wanted = asked[name];
-    const actual = found[name];
-    if (wanted !== actual && wanted !== undefined && actual !== undefined && !isAsAsked(wanted, actual)) return false;
-  }
+  for (const name in asked) if (!isFieldAsAsked(asked[name], found[name])) return false;
+  return true;
+}
+
+function isFieldAsAsked(wanted: unknown, actual: unknown): boolean {
+  return wanted === actual || wanted === undefined || actual === undefined || isAsAsked(wanted, actual);
+}
+
+/** The terms of a payment are its fields, except for its key and its account. */
+function isTerm(name: string): boolean {
+  return name !== 'idempotencyKey' && name !== 'account';
+}
+
+export function termsOf(payment: Fields): Fields {
+  const terms: Record<string, unknown> = {};
+  for (const name in payment) if (isTerm(name)) setOwn(terms, name, payment[name]);
+  return terms;
+}
+
+/** {@link isAsAsked} for the terms of two payments. */
+export function hasAskedTerms(asked: Fields, found: Fields): boolean {
+  for (const name in asked) if (isTerm(name) && !isFieldAsAsked(asked[name], found[name])) return false;
   return true;
 }
