@@ -40,8 +40,9 @@ export class History {
   constructor(operations: readonly Operation[], options: PairingOptions & { readonly hasRealTime?: boolean } = {}) {
     this.operations = operations;
     this.hasRealTime = options.hasRealTime ?? true;
-    this.pairs = pairOperations(operations, options);
-    this.invocations = collectInvocations(operations, this.pairs);
+    const { original }: Annotating = options;
+    this.pairs = original?.pairs ?? pairOperations(operations, options);
+    this.invocations = collectInvocations(operations, this.pairs, original?.invocations ?? []);
   }
 
   /**
@@ -76,6 +77,21 @@ export class History {
   }
 }
 
+interface Annotating extends PairingOptions {
+  readonly hasRealTime?: boolean;
+  readonly original?: History;
+}
+
+/**
+ * A history that shares what it can with the original.
+ *
+ * @param operations those of the original, some of them with further fields
+ */
+export function annotatedHistory(original: History, operations: readonly Operation[]): History {
+  const options: Annotating = { original, hasRealTime: original.hasRealTime };
+  return new History(operations, options);
+}
+
 /** The client operations by their names, in the order in which the names first appear. */
 export function invocationsByName({ invocations }: History): ReadonlyMap<string, readonly Invocation[]> {
   return Map.groupBy(invocations, ({ invoke }) => invoke.f);
@@ -94,13 +110,21 @@ function nemesisOperations({ operations }: History): readonly Operation[] {
   return operations.filter(({ process }) => process === 'nemesis');
 }
 
-function collectInvocations(operations: readonly Operation[], pairs: Int32Array): readonly Invocation[] {
+/** @param known invocations that are reused if their entries are the same */
+function collectInvocations(
+  operations: readonly Operation[],
+  pairs: Int32Array,
+  known: readonly Invocation[],
+): readonly Invocation[] {
   const invocations: Invocation[] = [];
   operations.forEach((invoke, position) => {
     if (invoke.type !== 'invoke' || typeof invoke.process === 'string') return;
     const completion = operations[pairs[position] ?? -1];
     const outcome = completion === undefined || completion.type === 'invoke' ? 'info' : completion.type;
-    invocations.push({ invoke, completion, outcome });
+    const same = known[invocations.length];
+    invocations.push(
+      same?.invoke === invoke && same.completion === completion ? same : { invoke, completion, outcome },
+    );
   });
   return invocations;
 }

@@ -46,7 +46,7 @@ import {
 import { citeWhole, type Copy, describeCopy, finalObservations, survivesInCore } from './copies.ts';
 import { setRule } from './set-rules.ts';
 import { TIMESTAMPS, type WriteOrder, writeOrder } from './write-order.ts';
-import { type WrittenValues, writtenValues } from './written-values.ts';
+import { type KeyWrites, noWrites, writesByKey, type WrittenValues, writtenValues } from './written-values.ts';
 
 export type ConflictRule =
   'last-writer-wins' | 'cache' | 'siblings' | 'add-wins' | 'remove-wins' | 'add-or-remove-wins';
@@ -201,16 +201,18 @@ function judge(
   options: ConvergedValuesOptions,
 ): Verdict {
   const { conflicts } = options;
-  const writes = accesses.writes.filter(({ operation }) => operation.outcome !== 'fail');
-  const writesOf = Map.groupBy(writes, ({ key }) => identityOf(key));
-  const readsOf = Map.groupBy(accesses.reads, ({ key }) => identityOf(key));
+  const isDurable = survivesInCore(history);
+  const writesOf = writesByKey(accesses.writes, isDurable);
+  // A fallback says nothing about what a replica knows.
+  const reads = accesses.reads.filter(({ operation }) => operation.completion?.['isDegraded'] !== true);
+  const readsOf = Map.groupBy(reads, ({ key }) => identityOf(key));
   const phase = finalPhaseStart(history) ?? Infinity;
   const copies = [...finalCopies, ...storedCopies(history, options, writesOf)].filter(
     ({ value }) => conflicts !== 'cache' || (value ?? null) !== null,
   );
   const isRegister = REGISTER_RULES.includes(conflicts);
+  const isSet = SET_RULES.includes(conflicts);
   const order = writeOrder(history, isRegister ? options : { timestamps: 'arbitrary' });
-  const isDurable = survivesInCore(history);
   const findings = new Findings();
   const values = new ValueTable();
   const writtenTo = writtenValuesByKey(writesOf, values, options);
@@ -218,10 +220,9 @@ function judge(
   let doubt: string | undefined;
   for (const [key, own] of Map.groupBy(copies, (copy) => identityOf(copy.key))) {
     const rule = ruleFor(own[0]?.key, readsOf.get(key) ?? [], order, values, options);
-    const ofKey = lastInTransaction(writesOf.get(key) ?? [], SET_RULES.includes(conflicts));
+    const { writes, starts, dueAt } = writesOf.get(key) ?? noWrites();
     const written = writtenTo(own[0]?.key);
-    const dueAt = ofKey.map(({ operation }) => (isDurable(operation) ? acknowledgedAt(operation) : Infinity));
-    const events = new Float64Array(dueAt.concat(ofKey.map(({ operation }) => operation.invoke.index))).sort();
+    const events = new Float64Array(dueAt.concat(starts)).sort();
     const eventsBefore = (index: number): number => partitionPoint(0, events.length, (i) => events[i]! < index);
     const judged = new Set<string>();
     for (const copy of own) {
@@ -233,9 +234,12 @@ function judge(
       if (judged.has(question)) continue;
       judged.add(question);
       const updates: Update[] = [];
-      for (const [i, write] of ofKey.entries())
-        if (written.mayApply(write, end))
+      writes.forEach((write, i) => {
+        // A transaction's later write of a key replaces its earlier one.
+        const isOverwritten = !isSet && writes[i + 1]?.operation === write.operation;
+        if (!isOverwritten && written.mayApply(i, end))
           updates.push({ operation: write.operation, value: write.value, isDue: dueAt[i]! < start });
+      });
       if (updates.some(({ isDue }) => isDue)) tested.add(key);
       const subject = copy.key === null ? sentence`The value` : sentence`Key ${cite.key(copy.key)}`;
       for (const { kind, because, isOpen } of rule(value, updates)) {
@@ -246,14 +250,7 @@ function judge(
     }
   }
   const finalReads = new Set<unknown>(copies.map(({ source }) => source));
-  const earlier = accesses.reads.filter(
-    ({ operation }) => !finalReads.has(operation) && operation.completion?.['isDegraded'] !== true,
-  );
-  // A conditional write that succeeded has read the value that it expected.
-  const compared = writes
-    .filter(({ expected, operation }) => expected !== undefined && operation.outcome === 'ok')
-    .map(({ key, expected, operation }) => ({ key, value: expected, operation }));
-  for (const { key, value = null, operation } of [...earlier, ...compared])
+  const requireWritten = (key: unknown, value: unknown, operation: Invocation): void => {
     for (const item of isRegister ? [value] : itemsIn(value)) {
       if (writtenTo(key).mayHold(item, acknowledgedAt(operation))) continue;
       findings.add('unwritten-value', () => {
@@ -261,6 +258,12 @@ function judge(
         return sentence`${operation} found ${citeWhole(value)}${place}, but ${unwritten(item).because}.`;
       });
     }
+  };
+  for (const { key, value = null, operation } of reads)
+    if (!finalReads.has(operation)) requireWritten(key, value, operation);
+  // A conditional write that succeeded has read the value that it expected.
+  for (const { key, expected, operation } of accesses.writes)
+    if (expected !== undefined && operation.outcome === 'ok') requireWritten(key, expected, operation);
   // Deletions can explain an empty store, so it must have shown that it stores anything.
   const hasData = [copies, accesses.reads].some((found) => found.some(({ value }) => !isBlank(value)));
   const whyVacuous =
@@ -273,9 +276,9 @@ function judge(
   if (doubt !== undefined && findings.counts.size === 0) return { verdict: 'unknown', exercised, reason: doubt };
   const verdict = findings.verdict(exercised, whyVacuous);
   // A cache may lose any entry, and a report may leave out the keys that its server doesn't own.
-  const owed = conflicts === 'cache' || options.replicas !== undefined ? [] : writes;
+  const owed = conflicts === 'cache' || options.replicas !== undefined ? [] : accesses.writes;
   const unread = unreadKeys(
-    owed.filter(({ operation }) => isDurable(operation) && acknowledgedAt(operation) < phase),
+    owed.values().filter(({ operation }) => isDurable(operation) && acknowledgedAt(operation) < phase),
     copies,
     options,
   );
@@ -283,7 +286,7 @@ function judge(
     ...(findings.has('replaced-value') && !isRegister && !options.allowResurrection ? [HINT_ON_TOMBSTONES] : []),
     ...(findings.has('unwritten-value') && isRegister && options.initial === undefined ? [HINT_ON_INITIAL] : []),
   ];
-  const declared = [...order.assumed, ...assumptionsOf(options, writes)].map(assume.declared);
+  const declared = [...order.assumed, ...assumptionsOf(options, accesses.writes)].map(assume.declared);
   return withAssumptions(withHints(verdict, hints), [...declared, ...unread]);
 }
 
@@ -308,16 +311,11 @@ function defaultOperations(history: History, conflicts: ConflictRule): KeyOperat
     : withTransactions({ reads, writes: { add: whole, remove: whole } }, { update: 'append' });
 }
 
-/** Drops the writes that their own transaction overwrote. */
-function lastInTransaction(writes: readonly Access[], isSet: boolean): readonly Access[] {
-  return isSet ? writes : writes.filter(({ operation }, i) => writes[i + 1]?.operation !== operation);
-}
-
 /** The copies in the servers' final reports. A written key that is in no report gets an empty copy. */
 function storedCopies(
   history: History,
   { replicas }: ConvergedValuesOptions,
-  writesOf: ReadonlyMap<unknown, readonly Access[]>,
+  writesOf: ReadonlyMap<unknown, KeyWrites>,
 ) {
   if (replicas === undefined) return [];
   // A report that is an object has turned numeric keys into strings.
@@ -329,21 +327,19 @@ function storedCopies(
   const [source] = finalObservations(history, replicas.observation);
   if (source === undefined || replicas.allowMissing === true || readCore(history) !== undefined) return copies;
   const held = new Set(copies.map(({ key }) => identityOf(key)));
-  const missing = [...writesOf].flatMap(([key, [write]]) => (held.has(key) || !write ? [] : [write.key]));
+  const missing = [...writesOf].flatMap(([key, { writes }]) => (held.has(key) ? [] : [writes[0]!.key]));
   return [...copies, ...missing.map((key) => ({ key, value: undefined, source }) satisfies Copy)];
 }
 
 /** Builds the rule for a key from the reads of that key. */
 function ruleFor(
   key: unknown,
-  all: readonly Access[],
+  reads: readonly Access[],
   order: WriteOrder,
   values: ValueTable,
   options: ConvergedValuesOptions,
 ): Rule {
   const { conflicts, allowResurrection = false } = options;
-  // A fallback says nothing about what a replica knows.
-  const reads = all.filter(({ operation }) => operation.completion?.['isDegraded'] !== true);
   if (conflicts === 'siblings') return siblingRule(allowResurrection);
   if (REGISTER_RULES.includes(conflicts))
     return registerRule({ ...registerValues(key, values, options), order, reads });
@@ -368,7 +364,7 @@ function registerValues(
 
 /** Returns a function that finds the values, siblings or elements that the writes of a key can have stored. */
 function writtenValuesByKey(
-  writesOf: ReadonlyMap<unknown, readonly Access[]>,
+  writesOf: ReadonlyMap<unknown, KeyWrites>,
   values: ValueTable,
   options: ConvergedValuesOptions,
 ) {
@@ -378,18 +374,18 @@ function writtenValuesByKey(
     const { idOf, isInitial } = registerValues(key, values, options);
     const needsNoWrite = (value: unknown): boolean =>
       REGISTER_RULES.includes(conflicts) && (isInitial(value) || (conflicts === 'cache' && value === null));
-    const writes = (writesOf.get(identityOf(key)) ?? []).filter((write) => !isRemoval(write, options));
-    return writtenValues(writes, idOf, needsNoWrite);
+    const writes = writesOf.get(identityOf(key)) ?? noWrites();
+    return writtenValues(writes, (write) => isRemoval(write, options), idOf, needsNoWrite);
   };
   return (key: unknown): WrittenValues => known.getOrInsertComputed(identityOf(key), () => find(key));
 }
 
 function assumptionsOf({ conflicts, timestamps }: ConvergedValuesOptions, writes: readonly Access[]) {
-  const acknowledged = writes.filter(({ operation }) => operation.outcome === 'ok');
+  const acknowledged = () => writes.values().filter(({ operation }) => operation.outcome === 'ok');
   const usesReplicas = SET_RULES.includes(conflicts) || timestamps === 'logical';
-  if (usesReplicas && acknowledged.some(({ operation }) => nodeOf(operation) === undefined))
+  if (usesReplicas && acknowledged().some(({ operation }) => nodeOf(operation) === undefined))
     return ['a process that records no "node" always uses the same replica'];
-  if (conflicts === 'siblings' && acknowledged.some((write) => replacedBy(write) === undefined))
+  if (conflicts === 'siblings' && acknowledged().some((write) => replacedBy(write) === undefined))
     return ['a write without "replaces" may have seen every write that began before it ended'];
   return [];
 }

@@ -255,10 +255,11 @@ export function withFinalCopies(
 ): Verdict {
   const isCovered = isOfCore(history);
   const accesses = readAccesses(history, operations);
-  const writes = accesses.writes.filter(({ operation }) => operation.outcome !== 'fail' && isCovered(operation));
-  const writesByKey = GROUPED_WRITES.getOrInsertComputed(accesses, () => groupWrites(writes));
+  const writes = () =>
+    accesses.writes.values().filter(({ operation }) => operation.outcome !== 'fail' && isCovered(operation));
+  const writesByKey = GROUPED_WRITES.getOrInsertComputed(accesses, () => groupWrites(writes()));
   const isUnsettled = unsettledKeys(history, operations);
-  const reads = accesses.reads.filter(({ key, operation }) => isCovered(operation) && !isUnsettled(key));
+  const isComparable = ({ key, operation }: Access): boolean => isCovered(operation) && !isUnsettled(key);
   const hasWritten = accesses.writes.some(({ operation }) => operation.outcome === 'ok');
   const isRead = (call: Invocation): boolean => Object.hasOwn(operations.reads, call.invoke.f) && isCovered(call);
   const marked = history.view(markedFinal).filter(isRead);
@@ -282,20 +283,21 @@ export function withFinalCopies(
   }
 
   const isFinal = declaredFinalReads(history, options.settleMicros);
+  const lastWriteOf = (key: unknown): Operation | undefined => writesByKey.get(identityOf(key))?.ends.at(-1);
   if (isFinal !== undefined)
     return checkWith(
-      reads.filter(({ key, operation }) => isFinal(operation, writesByKey.get(identityOf(key))?.ends.at(-1))),
+      accesses.reads.filter((read) => isComparable(read) && isFinal(read.operation, lastWriteOf(read.key))),
     );
   const finals = new FinalReads<Access>('agreement', options);
-  for (const { key, operation } of writes) finals.addUpdate(operation, key);
-  for (const read of reads) finals.addRead(read.operation, read, read.key);
+  for (const { key, operation } of writes()) finals.addUpdate(operation, key);
+  for (const read of accesses.reads) if (isComparable(read)) finals.addRead(read.operation, read, read.key);
   return finals.decide(checkWith);
 }
 
 /** Agreement and values are checked with the same accesses. */
 const GROUPED_WRITES = new WeakMap<object, ReadonlyMap<unknown, Writes>>();
 
-function groupWrites(writes: readonly Access[]): ReadonlyMap<unknown, Writes> {
+function groupWrites(writes: Iterable<Access>): ReadonlyMap<unknown, Writes> {
   const writesByKey = new Map<unknown, Writes>();
   for (const { key, operation } of writes) {
     const create = (): Writes => ({ key, starts: [], ends: [], isAcknowledged: false });
@@ -331,7 +333,7 @@ function describeUnread(untested: readonly unknown[], marked: readonly Invocatio
 
 /** The assumption about the keys whose acknowledged writes no copy follows, if there are any. */
 export function unreadKeys(
-  writes: readonly Access[],
+  writes: IteratorObject<Access>,
   copies: readonly Copy[],
   options: FinalReadOptions,
 ): readonly Assumption[] {
@@ -341,9 +343,9 @@ export function unreadKeys(
     lastReads.set(identityOf(key), Math.max(start, lastReads.get(identityOf(key)) ?? -1));
   }
   const lastReadOf = (key: unknown): number => lastReads.get(identityOf(key)) ?? lastReads.get(identityOf(null)) ?? -1;
-  const unread = writes.filter(
-    ({ key, operation }) => operation.outcome === 'ok' && endOf(operation) > lastReadOf(key),
-  );
+  const unread = writes
+    .filter(({ key, operation }) => operation.outcome === 'ok' && endOf(operation) > lastReadOf(key))
+    .toArray();
   if (unread.length === 0) return [];
   const keys = [...Map.groupBy(unread, ({ key }) => identityOf(key)).values()].map(([first]) => first!.key);
   return [unreadWrites(`no final read followed the last update of ${describeKeys(keys)}`, ADVICE_ON_UNREAD, options)];

@@ -65,7 +65,7 @@ function judge(history: History, copies: readonly Copy[], options: TraceOptions)
   if (doubt !== undefined && findings.counts.size === 0)
     return { verdict: 'unknown', exercised, reason: `${doubt.message}. ${advice}` };
   const whyVacuous = tested.size === 0 ? 'no final read covered a key with an acknowledged update' : undefined;
-  const owed = writes.filter(({ operation }) => isDurable(operation));
+  const owed = writes.values().filter(({ operation }) => isDurable(operation));
   return withAssumptions(findings.verdict(exercised, whyVacuous), unreadKeys(owed, copies, options));
 }
 

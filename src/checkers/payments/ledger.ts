@@ -20,8 +20,9 @@ export interface Payment {
   attempts: Few<Invocation> | undefined;
   /** The first successful attempt, or list, which proves that money moved. */
   provenBy: Invocation | undefined;
-  /** The first successful attempt, unless a list had shown the payment before. */
+  /** The first successful attempt and its reply, unless a list had shown the payment before. */
   answeredBy: Invocation | undefined;
+  reply: Fields | undefined;
   /** The row, if the proof is a list. */
   provenAs?: Fields;
   /** The first successful attempt whose reply says that it is pending, so that it may still fail. */
@@ -30,7 +31,7 @@ export interface Payment {
   hasFailed?: true;
   /** The first list that shows it as refunded. */
   refundedIn?: Invocation;
-  /** The first value that a reply or a list gave for each of the `FIXED_FIELDS` that the reply of `answeredBy` lacks. */
+  /** The first value that a reply or a list gave for each of the `FIXED_FIELDS` that `reply` lacks. */
   shown?: ShownFields;
 }
 
@@ -68,13 +69,8 @@ export function askedIn({ invoke }: Invocation): Fields {
   return isFields(invoke.value) ? invoke.value : {};
 }
 
-function replyTo(attempt: Invocation): Fields {
-  const { value } = resultOf(attempt);
-  return isFields(value) ? value : {};
-}
-
-export function firstShown({ answeredBy, shown }: Payment, name: string): ShownField | undefined {
-  const value = answeredBy && replyTo(answeredBy)[name];
+export function firstShown({ answeredBy, reply, shown }: Payment, name: string): ShownField | undefined {
+  const value = reply?.[name];
   if (value !== undefined && value !== null) return { name, value, by: answeredBy! };
   let field = shown;
   while (field !== undefined && field.name !== name) field = field.next;
@@ -116,9 +112,13 @@ export class Ledger {
   }
 
   addSuccess(payment: Payment, attempt: Invocation): void {
-    const reply = replyTo(attempt);
-    if (payment.shown === undefined) payment.answeredBy ??= attempt;
-    if (paymentStatus(reply, resultOf(attempt)) === 'pending') payment.acceptedBy ??= attempt;
+    const result = resultOf(attempt);
+    const reply = isFields(result.value) ? result.value : {};
+    if (payment.answeredBy === undefined && payment.shown === undefined) {
+      payment.answeredBy = attempt;
+      payment.reply = reply;
+    }
+    if (paymentStatus(reply, result) === 'pending') payment.acceptedBy ??= attempt;
     else payment.provenBy ??= attempt;
     this.#show(payment, reply, attempt);
   }
@@ -273,6 +273,7 @@ export class Ledger {
       attempts: undefined,
       provenBy: undefined,
       answeredBy: undefined,
+      reply: undefined,
     };
     this.#byId[id] = payment;
     this.payments.push(payment);

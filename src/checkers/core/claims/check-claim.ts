@@ -1,6 +1,6 @@
 import { assume } from '../../../history/assumption.ts';
 import { declarationsOf } from '../../../history/declarations.ts';
-import { History } from '../../../history/history.ts';
+import { annotatedHistory, History } from '../../../history/history.ts';
 import { HistoryError, show } from '../../../history/history-error.ts';
 import { isLivelock, isStuckEvent } from '../../../history/observations.ts';
 import type { Operation } from '../../../history/operation.generated.ts';
@@ -120,9 +120,7 @@ export function declared(
 ): History {
   const known = declarationsOf(history) ?? {};
   if (operations === undefined || Object.keys(operations).every((f) => Object.hasOwn(known, f))) return history;
-  const { hasRealTime } = history;
-  const entries = declareOperations(history.operations, { cap, operations, hasPinnedClients });
-  return new History(entries, { hasRealTime, approximateTime: true });
+  return annotatedHistory(history, declareOperations(history.operations, { cap, operations, hasPinnedClients }));
 }
 
 /** The result of a guarantee in a claim's report. Files, runs and online checks all pass through here. */
