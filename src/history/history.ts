@@ -116,15 +116,15 @@ function collectInvocations(
   pairs: Int32Array,
   known: readonly Invocation[],
 ): readonly Invocation[] {
-  const invocations: Invocation[] = [];
+  const invocations = known.slice();
+  let count = 0;
   operations.forEach((invoke, position) => {
     if (invoke.type !== 'invoke' || typeof invoke.process === 'string') return;
     const completion = operations[pairs[position] ?? -1];
     const outcome = completion === undefined || completion.type === 'invoke' ? 'info' : completion.type;
-    const same = known[invocations.length];
-    invocations.push(
-      same?.invoke === invoke && same.completion === completion ? same : { invoke, completion, outcome },
-    );
+    const same = invocations[count];
+    if (same?.invoke !== invoke || same.completion !== completion) invocations[count] = { invoke, completion, outcome };
+    count++;
   });
   return invocations;
 }

@@ -169,9 +169,9 @@ export abstract class LineScanner {
     if (field >= FIELD.node && isOpening(this.bytes[position]!)) return NO_MATCH;
     if (field >= FIELD.node) return this.readValue(position, field === FIELD.node ? this.node : this.error);
     const end = this.readInteger(position);
-    if (field === FIELD.process) this.process = this.integer;
+    if (field === FIELD.process) this.process = unboxed(this.integer);
     else if (this.integer < 0) return NO_MATCH;
-    else if (field === FIELD.index) this.index = this.integer;
+    else if (field === FIELD.index) this.index = unboxed(this.integer);
     else this.time = this.integer;
     return end;
   }
@@ -269,6 +269,14 @@ export abstract class LineScanner {
     } while (depth > 0);
     return at;
   }
+}
+
+/**
+ * The scanner's integers are floats to V8, since times are large. A float in a field of an operation is a separate object,
+ * and an integer is not.
+ */
+function unboxed(integer: number): number {
+  return (integer | 0) === integer ? integer | 0 : integer;
 }
 
 function isOpening(byte: number): boolean {

@@ -236,9 +236,9 @@ export class Comparison {
    */
   #checkEffect(seen: Seen, position: number, text: EffectSentences): boolean {
     const { request, sighting } = seen;
-    const { first, isRetried } = request;
+    const { first, possibleSince, isRetried } = request;
     const end = endOf(sighting.by);
-    if (first.operation.outcome === 'fail' || startOf(first.operation) > end) {
+    if (possibleSince === undefined || possibleSince > end) {
       const begun = request.attempts.filter(({ operation }) => startOf(operation) < end);
       if (begun.length === 0) this.#add('phantom', () => text.phantom(request.id, sighting, request));
       else this.#add('failed', () => text.failed(seen, begun));
@@ -259,7 +259,7 @@ export class Comparison {
     const content = contents?.[position];
     const matches = (attempt: Attempt): boolean =>
       (!isInScope || belongsIn(attempt, scope)) && (contents === undefined || this.#matches(attempt.content, content));
-    if (first.operation.outcome === 'fail') return isInScope;
+    if (possibleSince === undefined) return isInScope;
     if (contents !== undefined && !isExplained(matches))
       this.#add('altered', () => text.altered(seen, content, matches));
     else if (isInScope && isRetried) {

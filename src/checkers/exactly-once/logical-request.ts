@@ -10,6 +10,8 @@ export class LogicalRequest {
   #place: { readonly lane: unknown; readonly position: number } | undefined;
   /** The first attempt that did not fail; the first one, if all failed. */
   first: Attempt;
+  /** The index at which `first` began. Undefined if all attempts failed. */
+  possibleSince: number | undefined;
   /** The index of the earliest acknowledgement. */
   acknowledgedAt: number | undefined;
   // The remaining fields are scratch state for a comparison. The same effects appear in many reads, so storing the
@@ -28,15 +30,20 @@ export class LogicalRequest {
   constructor(attempt: Attempt, position: number | undefined) {
     this.#attempts = this.first = attempt;
     this.#place = placeOf(attempt, position);
-    this.acknowledgedAt = acknowledgementOf(attempt)?.index;
+    this.#note(attempt);
   }
 
   addRetry(attempt: Attempt, position: number | undefined): void {
     this.#attempts = withMember(this.#attempts, attempt);
-    if (!isPossible(this.first) && isPossible(attempt)) {
+    if (this.possibleSince === undefined && isPossible(attempt)) {
       this.first = attempt;
       this.#place = placeOf(attempt, position);
     }
+    this.#note(attempt);
+  }
+
+  #note(attempt: Attempt): void {
+    if (isPossible(attempt)) this.possibleSince ??= attempt.operation.invoke.index;
     const index = acknowledgementOf(attempt)?.index;
     if (index !== undefined && index < (this.acknowledgedAt ?? Infinity)) this.acknowledgedAt = index;
   }
@@ -61,7 +68,7 @@ export class LogicalRequest {
     const { attempts } = this;
     const succeeded = attempts.filter(({ operation }) => operation.outcome === 'ok');
     if (succeeded.length > 0) return succeeded;
-    return isPossible(this.first) ? attempts.filter(isPossible) : attempts;
+    return this.possibleSince === undefined ? attempts : attempts.filter(isPossible);
   }
 
   /** The attempt with the earliest acknowledgement. */
