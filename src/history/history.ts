@@ -77,6 +77,7 @@ export class History {
   }
 }
 
+/** The constructor's options, with one that is not public. */
 interface Annotating extends PairingOptions {
   readonly hasRealTime?: boolean;
   readonly original?: History;

@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { isDeepStrictEqual } from 'node:util';
 import { expect, test } from 'vitest';
-import { canonicalText, ValueTable } from '../../src/history/canonical.ts';
+import { canonicalText, sameValue, ValueTable } from '../../src/history/canonical.ts';
 import { scaled } from '../helpers/scale.ts';
 
 /** Few different values, so that equal ones and near misses are frequent. */
@@ -21,6 +21,7 @@ test('canonical texts and value numbers are equal exactly for deeply equal value
       const table = new ValueTable();
       const equal = isDeepStrictEqual(a, b);
       expect(canonicalText(a) === canonicalText(b)).toBe(equal);
+      expect(sameValue(a, b)).toBe(equal);
       expect(table.idOf(a) === table.idOf(b)).toBe(equal);
     }),
     { numRuns: scaled(2_000) },

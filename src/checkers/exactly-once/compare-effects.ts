@@ -52,6 +52,7 @@ export interface Numbering {
 /** Maps each lane (a group of requests that must stay in order) to the effect of the newest request seen so far. */
 type Latest = Map<unknown, Seen>;
 
+/** {@link compareEffects} for a caller that has numbered the ids. */
 export class Comparison {
   readonly #effects: Effects;
   readonly #findings: Findings;

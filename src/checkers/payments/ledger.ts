@@ -98,6 +98,7 @@ export class Ledger {
   readonly #marked = new Map<unknown, ShownList[]>();
   readonly finals: FinalReads<ShownList>;
 
+  /** @param ids shared with the check that each payment appears once, to save a table */
   constructor(idOf: IdOf, ids: ValueTable, options: FinalReadOptions) {
     this.#ids = ids;
     this.#idOf = idOf;

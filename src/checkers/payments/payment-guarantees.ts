@@ -140,6 +140,7 @@ function ofCharges(guarantee: Guarantee): Guarantee {
 
 function listedOnce(f: keyof typeof LIST_OF, idOf: IdOf, design: PaymentDesign): ExactlyOnceOptions {
   const { lastReadsFinal, allowUnreadWrites } = design;
+  // The content is the whole payment, since a copy of the terms of every request and row would take much memory.
   const fields = { id: idOf, content: (payment: Fields) => payment, scope: 'account' };
   return {
     requests: { f, ...fields, finalErrors: [DECLINED] },

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { History, pairOperations } from '../../../src/history/history.ts';
+import { annotatedHistory, History, pairOperations } from '../../../src/history/history.ts';
 import { errorOf } from '../../helpers/error-of.ts';
 import { operationsOf } from '../../helpers/operations.ts';
 
@@ -97,4 +97,11 @@ describe('pairOperations', () => {
     );
     expect([...pairOperations(operations, { approximateTime: true })]).toEqual([1, 0]);
   });
+});
+
+test.each([0, 3])('an annotated history shares all invocations but that of the changed entry %i', (position) => {
+  const operations = history.operations.with(position, { ...history.operations[position]!, node: 'n2' });
+  const { invocations } = annotatedHistory(history, operations);
+  expect(invocations).toEqual(new History(operations).invocations);
+  expect(invocations.map((call, i) => call === history.invocations[i])).toEqual([false, true, true]);
 });

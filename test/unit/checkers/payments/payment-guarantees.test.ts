@@ -49,6 +49,8 @@ testVerdicts('a charge is what was asked for', [
   ['the list has the currency of the refused attempt', [charge({ currency: 'jpy' }), charge({ currency: 'usd' }, 'fail reused'), list(OTHER, { currency: 'usd' })], 'altered'],
   ['the reply and the list differ in the currency', [charge({}, row({ currency: 'jpy' })), list(OTHER, { currency: 'usd' })], 'altered'],
   ['the reply and the list differ in the id', [charge({}, row({ id: 1 })), list(OTHER, { id: 2 })], 'altered'],
+  ['a list precedes the reply, and differs in the id', [timedOut(), list(OTHER, { id: 2 }), charge({}, row({ id: 1 }))], 'altered'],
+  ['two lists differ in an id that the reply lacks', [charge(), list(OTHER, { id: 1 }), list(OTHER, { id: 2 })], 'altered'],
   ['the list omits a field', [charge({ currency: 'jpy' }), list(OTHER, {})], 'holds'],
   ['the server changes the case of a currency', [charge({ currency: 'JPY' }), list(OTHER, { currency: 'jpy' })], 'holds'],
   ['the server fills in a default', [charge({ memo: null, tags: { a: 1 } }, 'null'), list(OTHER, { memo: '', tags: { a: 1, b: 2 } })], 'holds'],
@@ -318,4 +320,14 @@ test('an ignored field may differ, and the verdict says so', () => {
     { verdict: 'holds' },
   ]);
   expect(() => payments({ ignoreFields: ['amount'] })).toThrow('cannot be ignored');
+});
+
+test('an altered payment is shown by its terms, without its key and account', () => {
+  const verdict = payments().guarantees[0]!.check(script([charge(), list({ amount: 6 })].join('; ')));
+  const shown = verdict.verdict === 'violated' ? verdict.anomalies[0].parts : [];
+  expect(shown.flatMap((part) => (part.kind === 'value' ? [part.value] : []))).toEqual([
+    'k',
+    { amount: 6 },
+    { amount: 5 },
+  ]);
 });
