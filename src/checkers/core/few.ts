@@ -12,7 +12,7 @@ export function withMember<Member extends object>(few: Few<Member> | undefined, 
   return few;
 }
 
-export function membersOf<Member extends object>(few: Few<Member> | undefined): readonly Member[] {
+export function membersIn<Member extends object>(few: Few<Member> | undefined): readonly Member[] {
   if (few === undefined) return [];
   return Array.isArray(few) ? few : [few];
 }

@@ -39,7 +39,7 @@ export type EffectCounts = {
 export function compareEffects(effects: Effects, findings: Findings): EffectCounts {
   const ids = new ValueTable();
   const numbers = Int32Array.from(effects.attempts, ({ id }) => ids.idOf(id));
-  return new Comparison(effects, { ids, numbers }, findings).run();
+  return new EffectComparison(effects, { ids, numbers }, findings).run();
 }
 
 /** Numbers for the ids of requests, which several comparisons can share. */
@@ -53,7 +53,7 @@ export interface Numbering {
 type Latest = Map<unknown, Seen>;
 
 /** {@link compareEffects} for a caller that has numbered the ids. */
-export class Comparison {
+export class EffectComparison {
   readonly #effects: Effects;
   readonly #findings: Findings;
   readonly #ids: ValueTable;

@@ -13,7 +13,7 @@ import { FinalReads, isMarkedFinal, unreadWrites } from '../core/operations/fina
 import { startOf } from '../core/operations/precedence.ts';
 import { resultOf, valueError } from '../core/operations/values.ts';
 import { type Verdict, type Violated, withHints } from '../core/verdict.ts';
-import { Comparison, type EffectCounts } from './compare-effects.ts';
+import { EffectComparison, type EffectCounts } from './compare-effects.ts';
 import type { Attempt, Effects, Sighting } from './effects.ts';
 import { access, type EffectSource, type ExactlyOnceOptions, type SightingSource } from './options.ts';
 import { hasRepeat, reasonWithoutRepeat, REPEATED_REQUEST } from './repeats.ts';
@@ -262,7 +262,7 @@ export class ExactlyOnceCheck implements IncrementalCheck {
     // The order may still change while the history is incomplete: an attempt that fails later can move its request, and
     // a pending delivery can turn out to be an item's first delivery.
     const isOrderFinal = !isPrefix || (order === 'real-time' && !(atLeastOnce && deliveries !== undefined));
-    const counts = new Comparison(
+    const counts = new EffectComparison(
       {
         attempts: this.#attempts,
         ...(reads && { reads: [...this.#reduced, ...marked] }),

@@ -1,6 +1,6 @@
 import { identityOf } from '../../history/canonical.ts';
 import type { Operation } from '../../history/operation.generated.ts';
-import { type Few, membersOf, withMember } from '../core/few.ts';
+import { type Few, membersIn, withMember } from '../core/few.ts';
 import type { Attempt, Sighting } from './effects.ts';
 
 /** All the attempts that share an id. There may be millions of requests, so it stores little and derives the rest. */
@@ -53,7 +53,7 @@ export class LogicalRequest {
   }
 
   get attempts(): readonly Attempt[] {
-    return membersOf(this.#attempts);
+    return membersIn(this.#attempts);
   }
 
   get isRetried(): boolean {

@@ -4,7 +4,7 @@ import type { Operation } from '../../history/operation.generated.ts';
 import { listText } from '../../history/text/plain-text.ts';
 import { cite, sentence } from '../../history/text/sentence.ts';
 import { type Fields, isFields } from '../../history/text/values.ts';
-import { type Few, membersOf, withMember } from '../core/few.ts';
+import { type Few, membersIn, withMember } from '../core/few.ts';
 import type { Findings } from '../core/findings.ts';
 import { type FinalReadOptions, FinalReads, isMarkedFinal } from '../core/operations/final-reads.ts';
 import { endOf, startOf } from '../core/operations/precedence.ts';
@@ -185,7 +185,7 @@ export class Ledger {
   requested(account: unknown, idempotencyKey: unknown, entry: Operation): Payment | undefined {
     const payment = this.#byId[this.#ids.idOf(this.#idOf({ account, idempotencyKey }, entry))];
     const isInAccount = (attempt: Invocation): boolean => sameValue(askedIn(attempt)['account'], account);
-    return membersOf(payment?.attempts).some(isInAccount) ? payment : undefined;
+    return membersIn(payment?.attempts).some(isInAccount) ? payment : undefined;
   }
 
   /** Whether any request, reply or row has named an order. */
@@ -226,7 +226,7 @@ export class Ledger {
   /** Reports the rows that no attempt explains, and the ids and currencies that changed. */
   findAnomalies(findings: Findings): void {
     for (const { payment, row, status, copies, list } of this.#unpaid.values()) {
-      const begun = membersOf(payment.attempts).filter((attempt) => {
+      const begun = membersIn(payment.attempts).filter((attempt) => {
         const request = askedIn(attempt);
         return startOf(attempt) < endOf(list) && isAsAsked(request, row) && isAsAsked(request, askedIn(list));
       });
@@ -290,7 +290,7 @@ export class Ledger {
       if (first === undefined) payment.shown = { name, value, by, next: payment.shown };
       if (first === undefined || sameValue(first.value, value)) continue;
       // Other checks compare two replies, and anything that was requested.
-      const attempts = membersOf(payment.attempts);
+      const attempts = membersIn(payment.attempts);
       if (attempts.includes(by) && attempts.includes(first.by)) continue;
       if (attempts.some((attempt) => (askedIn(attempt)[name] ?? null) !== null)) continue;
       if (!this.#changes.has(payment)) this.#changes.set(payment, { name, value, by });
@@ -300,7 +300,7 @@ export class Ledger {
 
 /** The attempts that may have moved the money of a payment. Once the payment is proven, this list can only shrink. */
 export function possibleCausesOf({ attempts, provenBy, provenAs }: Payment): readonly Invocation[] {
-  const possible = membersOf(attempts).filter(({ outcome }) => outcome !== 'fail');
+  const possible = membersIn(attempts).filter(({ outcome }) => outcome !== 'fail');
   if (provenBy === undefined) return possible;
   const begun = possible.filter((attempt) => startOf(attempt) <= endOf(provenBy));
   if (provenAs === undefined) return begun.filter((attempt) => sameValue(askedIn(attempt), askedIn(provenBy)));

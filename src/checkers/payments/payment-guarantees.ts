@@ -10,7 +10,7 @@ import { sentence } from '../../history/text/sentence.ts';
 import { type Fields, isFields } from '../../history/text/values.ts';
 import { UsageError } from '../../support/errors.ts';
 import { withAssumptions } from '../core/assumptions.ts';
-import { membersOf } from '../core/few.ts';
+import { membersIn } from '../core/few.ts';
 import { Findings } from '../core/findings.ts';
 import type { Guarantee } from '../core/guarantee.ts';
 import { checkedOnline, ifViolated, type IncrementalCheck, overriding } from '../core/online/incremental-check.ts';
@@ -296,7 +296,7 @@ class PaymentCheck implements IncrementalCheck {
   /** Whether one key succeeded in several accounts. */
   #sharesKeys(): boolean {
     return this.#charges.payments.some((payment) => {
-      const attempts = membersOf(payment.attempts);
+      const attempts = membersIn(payment.attempts);
       if (attempts.length < 2) return false;
       const accepted = attempts.filter(({ outcome }) => outcome !== 'fail');
       return new Set(accepted.map((attempt) => identityOf(askedIn(attempt)['account']))).size > 1;

@@ -4,7 +4,7 @@ import { isErrorAmong } from '../../history/error-names.ts';
 import type { Invocation } from '../../history/history.ts';
 import { cite, sentence } from '../../history/text/sentence.ts';
 import type { Fields } from '../../history/text/values.ts';
-import { membersOf } from '../core/few.ts';
+import { membersIn } from '../core/few.ts';
 import type { Findings } from '../core/findings.ts';
 import { endOf, startOf } from '../core/operations/precedence.ts';
 import { unitsOf } from './amounts.ts';
@@ -96,7 +96,7 @@ function provenIn(
 
 /** A decline is final, so it also rules out the same request's attempts with unknown outcomes. */
 function undeclinedCausesOf(payment: Payment): readonly Invocation[] {
-  const declined = membersOf(payment.attempts).filter(
+  const declined = membersIn(payment.attempts).filter(
     ({ outcome, completion }) => outcome === 'fail' && isErrorAmong(completion?.error, [DECLINED]),
   );
   return possibleCausesOf(payment).filter(
@@ -162,7 +162,7 @@ function sharingOrders(charges: readonly Payment[]): readonly Payment[] {
   const firstOf: Payment[] = [];
   const sharing = new Set<Payment>();
   for (const charge of charges)
-    for (const attempt of membersOf(charge.attempts)) {
+    for (const attempt of membersIn(charge.attempts)) {
       const order = orderOf(attempt, charge) ?? '';
       const first = order === '' ? charge : (firstOf[orders.idOf(order)] ??= charge);
       if (first !== charge) sharing.add(first).add(charge);
@@ -186,7 +186,7 @@ function purchaseOf(attempt: Invocation, payment: Payment): Fields {
 }
 
 function isAnsweredBefore({ payment }: Proven, { attempt }: Proven): boolean {
-  return membersOf(payment.attempts).some((one) => one.outcome === 'ok' && endOf(one) < startOf(attempt));
+  return membersIn(payment.attempts).some((one) => one.outcome === 'ok' && endOf(one) < startOf(attempt));
 }
 
 function checkOrders(
