@@ -24,6 +24,8 @@ import { isCircumstance, usualField } from './usual-names.ts';
 const READ: ReadonlySet<string> = new Set([
   ...FIELDS.filter((name) => !PAYMENT_FIELDS.includes(name)),
   ...['client', 'sent', 'redirect', 'uninterrupted', 'declarations', 'Input'],
+  // Flags that checkers read. Where they are false, a call has not failed.
+  ...['isDegraded', 'overlapsChange', 'seek-to-beginning?', 'unasked'],
 ]);
 
 export function isUnread(name: string): boolean {
