@@ -14,6 +14,7 @@ export class SteppedProcess {
   readonly process: ProgramProcess;
   stdout = '';
   stderr = '';
+  readonly limits: string[] = [];
   exit: StepResult['exit'];
   elapsedMicros = 0;
   #wakeMicros = START_MICROS;
@@ -40,6 +41,7 @@ export class SteppedProcess {
     const step = this.process.step(clocks, input);
     this.stdout += step.stdout;
     this.stderr += step.stderr;
+    this.limits.push(...(step.limits ?? []));
     this.exit = step.exit;
     this.#wakeMicros = step.wakeMicros;
     return this;

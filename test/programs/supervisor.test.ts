@@ -89,8 +89,8 @@ test('input and output larger than a pipe arrive in one step, with their charact
   expect(shell('cat | cat').step(line).stdout === line).toBe(true);
 });
 
-test('the network is unavailable, and the error output says so', () => {
-  expect(scenario('network')).toMatchObject({ stdout: '-1\n', stderr: expect.stringContaining('uses the network') });
+test('the network is unavailable, and the step says so', () => {
+  expect(scenario('network')).toMatchObject({ stdout: '-1\n', limits: ['no-network'] });
 });
 
 describe('failures', () => {

@@ -49,6 +49,13 @@ test.each<[string, (node: FakeProcess) => unknown]>([
   expect(fakeProgram(failingAt(0, misbehave)).tryOut).toThrow(text);
 });
 
+test('the error output says which call the simulation has failed', () => {
+  const { tryOut } = fakeProgram(
+    failingAt(0, ({ result }) => Object.assign(result, { limits: ['no-network'], exit: 1 })),
+  );
+  expect(tryOut).toThrow('n1 | capcheck: n1 uses the network');
+});
+
 test('a line may be written in parts', () => {
   const rests = new Map<string, string>();
   const { run } = fakeProgram(
