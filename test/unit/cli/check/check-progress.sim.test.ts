@@ -59,6 +59,6 @@ test.each([
 });
 
 test.each(['--workload session-guarantees', '--claim dynamo'])('a large file starts one: %s', async (flags) => {
-  await checkContent('h.jsonl', readBack + '\n'.repeat(2 ** 20), ...flags.split(' '));
+  await checkContent('h.jsonl', readBack + '\n'.repeat(2 ** 21), ...flags.split(' '));
   expect(threads).toHaveBeenCalledOnce();
 });
