@@ -1,5 +1,6 @@
 // Node can cache the compiled code of an ES module only before it has run, when few of its functions are compiled. So
 // the shared chunk becomes a CommonJS script, which `src/cli/code-cache.ts` can cache after a check.
+import { isBuiltin } from 'node:module';
 import { basename, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { type Metafile, type OutputFile, transform } from 'esbuild';
@@ -16,6 +17,11 @@ export async function withSharedScript(
   { outputs }: Metafile,
 ): Promise<readonly Output[]> {
   const chunk = files.find(({ path }) => 'src/cli/commands/check.ts' in outputs[relative(root, path)]!.inputs)!;
+  const { exports: names, imports } = outputs[relative(root, chunk.path)]!;
+  // `require` resolves a package by other rules than `import()`, and fails with other codes.
+  const foreign = imports.find(({ kind, external, path }) => kind === 'dynamic-import' && external && !isBuiltin(path));
+  if (foreign !== undefined)
+    throw new Error(`the shared script cannot import ${foreign.path}; do so in another module.`);
   const chunkMap = files.find(({ path }) => path === `${chunk.path}.map`)!;
   const inlineMap = `//# sourceMappingURL=data:application/json;base64,${Buffer.from(chunkMap.text).toString('base64')}`;
   const { code, map } = await transform(`${chunk.text}\n${inlineMap}`, {
@@ -31,7 +37,6 @@ export async function withSharedScript(
     sourcemap: true,
     sourcesContent: false,
   });
-  const names = outputs[relative(root, chunk.path)]!.exports;
   const module = [
     `const require = process.getBuiltinModule('node:module').createRequire(import.meta.url);`,
     `export const {\n${names.join(',\n')}\n} = require('./${basename(SCRIPT)}');\n`,

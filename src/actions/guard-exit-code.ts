@@ -1,5 +1,5 @@
 import { EXIT_INTERNAL, exitCodeOf, type Terminal } from '../report/terminal.ts';
-import { redactPasswords } from '../search/executors/bullmq/redis.ts';
+import { redactPasswords } from '../search/executors/bullmq/redis-url.ts';
 
 /**
  * Sets the exit code of the process to the result of `main`. Any other end is an internal error, and never a verdict.

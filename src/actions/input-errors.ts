@@ -2,7 +2,7 @@ import { IsolationError } from '../checkers/isolation/level.ts';
 import { HistoryError } from '../history/history-error.ts';
 import { ResultsFileError } from '../search/campaign/results-lock.ts';
 import { CaseError } from '../search/cases/case-file.ts';
-import { QueueError } from '../search/executors/bullmq/redis.ts';
+import { QueueError } from '../search/executors/bullmq/redis-url.ts';
 import { ScenarioError } from '../search/plans/scenario-file.ts';
 import { ModuleError, UsageError } from '../support/errors.ts';
 import { UnknownNameError } from '../support/unknown-name-error.ts';

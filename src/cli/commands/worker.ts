@@ -1,5 +1,5 @@
 import { codeVersion } from '../../search/cases/code-version.ts';
-import { describeRedisUrl } from '../../search/executors/bullmq/redis.ts';
+import { describeRedisUrl } from '../../search/executors/bullmq/redis-url.ts';
 import { serve } from '../../search/executors/bullmq/serve.ts';
 import { chooseQueue, chooseWorkers } from '../../search/executors/choose-executor.ts';
 import { threadExecutor } from '../../search/executors/executor.ts';

@@ -1,7 +1,7 @@
 import { type Command, CommanderError } from 'commander';
 import { isAboutInput } from '../../actions/input-errors.ts';
 import { EXIT_INTERNAL, EXIT_USAGE, type Terminal } from '../../report/terminal.ts';
-import { redactPasswords } from '../../search/executors/bullmq/redis.ts';
+import { redactPasswords } from '../../search/executors/bullmq/redis-url.ts';
 import { UsageError } from '../../support/errors.ts';
 import { placeInUserCode } from '../../support/stack-frames.ts';
 import { UnknownNameError } from '../../support/unknown-name-error.ts';

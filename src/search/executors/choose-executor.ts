@@ -5,7 +5,7 @@ import { capabilitiesOf } from '../../definition/systems/look-up.ts';
 import type { System } from '../../definition/systems/system.ts';
 import { hasPassed } from '../../support/deadline.ts';
 import { inPlaceProber, type Prober, threadProber } from '../shrink/prober.ts';
-import { parseRedisUrl } from './bullmq/redis.ts';
+import { parseRedisUrl } from './bullmq/redis-url.ts';
 import {
   BATCHES_A_THREAD,
   type Executor,

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { describeRedisUrl, parseRedisUrl, redactPasswords } from '../../../../src/search/executors/bullmq/redis.ts';
+import { describeRedisUrl, parseRedisUrl, redactPasswords } from '../../../../src/search/executors/bullmq/redis-url.ts';
 import { errorOf } from '../../../helpers/error-of.ts';
 
 test('an address is shown without its password', () => {
