@@ -117,7 +117,7 @@ describeSite('the playground', (open) => {
     await page.getByRole('link', { name: 'Playground' }).click();
     await page.waitForURL(/playground\.html$/);
     await press(page, 'Copy link');
-    await page.getByText('Copied').waitFor();
+    await page.getByText('Copied', { exact: true }).waitFor();
     expect(await page.evaluate('navigator.clipboard.readText()')).toMatch(/playground\.html#system=synod&.*seed=4&/);
   });
 
@@ -153,7 +153,7 @@ describeSite('the playground', (open) => {
     await choose('test.jepsen', readFileSync(`${FIXTURES}/stale-read.test.jepsen`));
     expect(await verdictOn(page)).toBe('violated');
 
-    const text = '{"process":0,"type":"invoke","f":"read"}\n\n{"process":0,"type":"done","f":"read"}\n';
+    const text = '{"process":0,"type":"invoke","f":"read"}\n\n{"process":0,"type":"purple","f":"read"}\n';
     const dataTransfer = await page.evaluateHandle(`(() => {
       const transfer = new DataTransfer();
       transfer.items.add(new File([${JSON.stringify(text)}], 'dropped.jsonl'));
