@@ -73,7 +73,8 @@ function unpack(base64: string): string {
 
 /** All files that the commands write, without what must differ: the code version, the sources' hashes and folder, and the module. */
 function outputsOf(project: Project, capcheck: Capcheck): ReadonlyMap<string, string> {
-  capcheck('run kafka stripe --faults everything --seeds 1..10 --out out/correct', 0);
+  // Without a module, the bundled systems would show their stored examples of what they give up, instead of finding some.
+  capcheck('run kafka stripe --faults everything --seeds 1..10 --out out/correct --module systems.ts', 0);
   for (const [system, variant] of Object.entries(VARIANTS))
     findAndShrink(project, capcheck, `${system} --variant ${variant}`, `out/${system}`);
   const out = join(project.folder, 'out');
@@ -86,6 +87,7 @@ function outputsOf(project: Project, capcheck: Capcheck): ReadonlyMap<string, st
       .replace(/(?<=id="run-data">)[^<]+/, unpack)
       .replace(/\s*"environment": ?\{[^}]*\},/, '')
       .replaceAll(/"source":\{.*?\},(?="variants":)/g, '')
+      .replace(/(?<=data-stamp="verdicts-)\w+/, '')
       .replaceAll(/\+[0-9a-f]{16}|(node_modules\/)?capcheck\/src\/models\/| --module systems\.ts/g, '');
   return new Map(paths.sort().map((path) => [path, read(path)]));
 }
@@ -115,7 +117,17 @@ try {
   const using =
     (module: string): Capcheck =>
     (line, exitCode) =>
-      outsider.run(outsider.bin('capcheck'), [...line.split(' '), '--module', module], exitCode);
+      outsider.run(
+        outsider.bin('capcheck'),
+        [...line.replace(/ --module \S+/, '').split(' '), '--module', module],
+        exitCode,
+      );
+  insider.write({
+    'systems.ts': `
+import { systems as all } from '${packageFile('dist/models/index.js').href}';
+export const systems = all.filter(({ name }) => ${JSON.stringify(Object.keys(VARIANTS))}.includes(name));
+`,
+  });
   const expected = outputsOf(insider, (line, exitCode) =>
     insider.run('node', [join(ROOT, 'dist/cli/main.js'), ...line.split(' ')], exitCode),
   );

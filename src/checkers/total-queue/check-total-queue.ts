@@ -306,8 +306,8 @@ class QueueCheck implements IncrementalCheck {
           missing.push([
             'lost',
             () => {
-              const copy = item.firstDelivery === undefined ? name() : sentence`this copy of ${name()}`;
-              return sentence`${enqueue} was acknowledged${cite.entries(resultOf(enqueue))}, but ${copy} was never dequeued, ${drained()}.`;
+              // An equal item of another enqueue may have been dequeued, and an online check has forgotten that.
+              return sentence`${enqueue} was acknowledged${cite.entries(resultOf(enqueue))}, but its ${name()} was never dequeued, ${drained()}.`;
             },
           ]);
       }

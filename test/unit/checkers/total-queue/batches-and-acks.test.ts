@@ -24,7 +24,7 @@ describe('batches and marks', () => {
 
   test.each([
     ['0 enqueue 1; 1 dequeue null [1]; 1 dequeue null [[2,3]]', /^item \[2, 3\] was dequeued \(operation 5\), but no/],
-    ['0 enqueue 1; 0 enqueue 1; 1 drain null [1]', /but this copy of item 1 was never dequeued/],
+    ['0 enqueue 1; 0 enqueue 1; 1 drain null [1]', /but its item 1 was never dequeued/],
     ['0 enqueue 1; 1 drain null [1,null]', /^item null was dequeued/],
   ])('the message for %s names one item', (text, message) => {
     expect(verdictsOn(queue(), text)[0]).toHaveProperty('anomalies.0.message', expect.stringMatching(message));
