@@ -61,8 +61,9 @@ function reworded(value: unknown, reword: (text: string) => string): unknown {
   return { ...copy, parts, message: formatParts(parts) };
 }
 
+/** The size of a headline's type depends on the length of its text too. */
 function withoutFixedText(html: string): string {
-  return html.replace(/⟦[^⟧]*⟧/g, '');
+  return html.replace(/⟦[^⟧]*⟧/g, '').replace('"headline long"', '"headline"');
 }
 
 function linksOf(html: string): readonly string[] {
