@@ -134,9 +134,8 @@ test.each<{ versions: number } | { micros: number }>([{ versions: 0 }, { version
         (read) =>
           all.filter((it) => it.f === 'write' && it.from > effectOf(read) && isDue(it, read)).length > versions ||
           (versions === 0 &&
-            reads.some(
-              (it) => it.value !== read.value && [it, read].every((one) => isDue(it, one) && isDue(read, one)),
-            )),
+            // Each of the two reads shows that its value replaced that of the other.
+            reads.some((it) => it.value !== read.value && isDue(it, read) && isDue(read, it))),
       );
     };
     await expectAgreement(histories, (history) => checkStaleness(history, { bound }), isWrong, 2_000);
