@@ -63,7 +63,8 @@ describe('capcheck shrink', () => {
     const { code, err } = await runBuiltCli(['shrink', CASE, '--case', 'again.json', '--workers', '1'], {
       cwd,
       onError: (text, interrupt) => {
-        if (text.includes(' runs: ')) interrupt();
+        // Later lines of progress come only if shrinking lasts for seconds.
+        if (text.includes('1 run: ')) interrupt();
       },
     });
     expect(code).toBe(130);
