@@ -39,7 +39,7 @@ test('toHaveAnomaly', () => {
   const verdict = checkLinearizability(historyFrom(${JSON.stringify(historyOf(2))}), { spec: 'register' });
   expect(verdict).toHaveAnomaly(verdict.verdict === 'violated' ? verdict.anomalies[0].kind : 'none');
   // @ts-expect-error The matchers have types.
-  expect(verdict).not.toHaveAnomaly(1);
+  expect(() => expect(verdict).toHaveAnomaly(1)).toThrow('needs the kind of an anomaly');
 });
 
 const system = systemNamed(systems, 'spanner');

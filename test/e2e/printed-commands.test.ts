@@ -71,11 +71,14 @@ inFullRun(() => {
   test('the commands of the tour work', async () => {
     const cwd = temporaryFolder();
     symlinkSync(resolve('examples'), join(cwd, 'examples'));
-    const expectedCode = (command: string): number => (/\.json|--variant|examples/.test(command) ? 1 : 0);
+    // The example of what a system gives up, such as `kafka+refusal.json`, is no failure.
+    const isPrice = (command: string): boolean => /\+[a-z-]+\.json/.test(command);
+    const expectedCode = (command: string): number =>
+      !isPrice(command) && /\.json|--variant|examples/.test(command) ? 1 : 0;
     const { output } = await paste(cwd, 'npx capcheck tour --seeds 1..1');
     // Following each case to its explanation would take many minutes, and the tests above cover those steps.
     const commands = new Set([output, ...documentsIn(cwd)].flatMap(commandsIn));
-    expect(commands).toContain('npx capcheck list');
+    expect(commands).toContain('npx capcheck list spanner');
     for (const command of commands)
       expect(await paste(cwd, command), command).toMatchObject({ code: expectedCode(command) });
   });
