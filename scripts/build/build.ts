@@ -15,7 +15,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
-import { build, type Metafile } from 'esbuild';
+import { build, type Metafile, type OutputFile } from 'esbuild';
 import manifest from '../../package.json' with { type: 'json' };
 import { SERVICE_ENTRIES } from '../../src/services/entries.ts';
 import { STAMP_FILE, stampSources } from '../../src/support/fresh-build.ts';
@@ -23,7 +23,6 @@ import { entryFile, packageFile, PROGRAMS, publicEntries } from '../../src/suppo
 import { makeFolderFor, writeAtomically } from '../../src/support/write-atomically.ts';
 import { TSC } from './compilers.ts';
 import { commonJsLibraries, noticesOf } from './libraries.ts';
-import { type Output, withSharedScript } from './shared-script.ts';
 import { VALIDATOR_ENTRIES, VALIDATORS } from './validators.ts';
 
 const ROOT = fileURLToPath(packageFile(''));
@@ -32,6 +31,8 @@ const DIST = join(ROOT, 'dist');
 /** Some public types use those of Node, which TypeScript 6 no longer includes by default. */
 const NODE_TYPES = '/// <reference types="node" />\n';
 const RELATIVE_IMPORT = /(?:from |import[ (])['"](\.[^'"]*)\.tsx?['"]/g;
+
+type Output = Pick<OutputFile, 'path' | 'text'>;
 
 const sourceOf = (entry: string): string => join(ROOT, 'src', `${entry}.ts`);
 
@@ -113,11 +114,7 @@ async function bundle(): Promise<readonly Output[]> {
   });
   const builds = [separate, preload, shared, client, validators];
   const notices = noticesOf(ROOT, [...libraries, ...builds.map(({ metafile }) => metafile)]);
-  return [
-    ...[separate, preload, client, validators].flatMap(({ outputFiles }) => outputFiles),
-    ...(await withSharedScript(ROOT, shared.outputFiles, shared.metafile)),
-    { path: join(DIST, 'LICENSES.txt'), text: notices },
-  ];
+  return [...builds.flatMap(({ outputFiles }) => outputFiles), { path: join(DIST, 'LICENSES.txt'), text: notices }];
 }
 
 /** Several commands may rebuild a checkout at once, so no file of the new build is ever missing or half written. */

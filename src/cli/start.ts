@@ -3,6 +3,7 @@ import { processTerminal } from '../report/terminal.ts';
 import { entryFile } from '../support/package-files.ts';
 import { onSlowStep } from '../support/slow-steps.ts';
 import { mapStackTraces } from '../support/source-positions.ts';
+import { redactPrints } from './output/redact-prints.ts';
 
 /** The time that an interrupted process has to end by itself, after its last output. */
 const EXIT_MILLIS = 2_000;
@@ -11,6 +12,7 @@ mapStackTraces();
 
 const argv = process.argv.slice(2);
 const terminal = processTerminal();
+redactPrints();
 onSlowStep((line) => terminal.err(`${line}\n`));
 await guardExitCode(terminal, argv, async () => {
   // Imported here, so that the guard also catches errors during loading.

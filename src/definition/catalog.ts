@@ -1,9 +1,11 @@
+import { dirname } from 'node:path';
 import type { Guarantee } from '../checkers/core/guarantee.ts';
 import { fileNameOf } from '../history/text/plain-text.ts';
 import { ModuleError, requireFields } from '../support/errors.ts';
 import { importFile } from '../support/user-code.ts';
 import { variantName } from './export-names.ts';
 import type { RecordedOptions } from './plan.ts';
+import { knownSecrets, withKnownSecrets } from './secrets/known-secrets.ts';
 import { systemNamed } from './systems/look-up.ts';
 import type { CodeSource, HasSource, System } from './systems/system.ts';
 import { refuseUnusedGuarantees, watchDefinitions } from './unused-guarantees.ts';
@@ -163,12 +165,18 @@ async function loadModule(module: FileModule, loader: TestLoader | undefined): P
   refuseUnusedGuarantees(file, loaded, [...claimed, ...(tests?.guarantees ?? [])]);
   const main = byExport.get('default');
   const arrays = tests?.arrays;
+  const ofTests = new Set(tests?.systems.values());
   return {
-    systems,
+    systems: systems.map((system) => (ofTests.has(system) ? system : withSecretsOfModel(system, file))),
     variants,
     arrays,
     defaults: list.length > 0 ? list : main ? [main] : (arrays?.get('default') ?? systems),
   };
+}
+
+function withSecretsOfModel(system: System, file: string): System {
+  if (system.secrets === false) return system;
+  return withKnownSecrets(system, knownSecrets(system.secrets, { folders: [dirname(file)] }));
 }
 
 function isDefinedSystem(value: unknown): value is System {

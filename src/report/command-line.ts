@@ -13,7 +13,8 @@ export function commandLine({ source }: HasSource, parts: readonly string[]): st
   const { module, otherModules = [], bin, options = {} } = source ?? {};
   const args = bin === undefined || bin.args.length === 0 ? [] : ['--', ...bin.args.map(quoted)];
   const modules = module ? [...otherModules, module].flatMap((file) => ['--module', shellWord(file)]) : [];
-  const code = bin ? ['--bin', shellWord(bin.path), ...args] : modules;
+  const variables = (bin?.env ?? []).flatMap((word) => ['--env', quoted(word)]);
+  const code = bin ? [...variables, '--bin', shellWord(bin.path), ...args] : modules;
   return ['npx capcheck', ...parts, ...flagWords(options).map(quoted), ...code].join(' ');
 }
 

@@ -41,18 +41,24 @@ export function processTerminal(): Terminal {
       process.exitCode = EXIT_USAGE;
     });
   });
-  const write = (stream: NodeJS.WriteStream, text: string): void => {
-    if (stream.writable) stream.write(text);
+  // Bound now, since the command later wraps these methods for the prints of the user's code.
+  const writerOf = (stream: NodeJS.WriteStream): ((text: string) => void) => {
+    const write = stream.write.bind(stream);
+    return (text) => {
+      if (stream.writable) write(text);
+    };
   };
+  const writeOut = writerOf(process.stdout);
+  const writeErr = writerOf(process.stderr);
   return {
     out: (text) => {
-      write(process.stdout, withoutCommands(withoutControls(text)));
+      writeOut(withoutCommands(withoutControls(text)));
     },
     err: (text) => {
-      write(process.stderr, withoutCommands(withoutControls(text)));
+      writeErr(withoutCommands(withoutControls(text)));
     },
     annotate: (text) => {
-      write(process.stdout, withoutControls(text));
+      writeOut(withoutControls(text));
     },
     isInteractive: process.stderr.isTTY,
     columns: process.stdout.isTTY ? process.stdout.columns : undefined,

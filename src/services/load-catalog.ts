@@ -8,6 +8,8 @@ import {
   type OpenedTests,
 } from '../definition/catalog.ts';
 import { variantName } from '../definition/export-names.ts';
+import { knownSecrets } from '../definition/secrets/known-secrets.ts';
+import { Redactor } from '../definition/secrets/redactor.ts';
 import type { System } from '../definition/systems/system.ts';
 import { flagOf } from '../history/text/plain-text.ts';
 import { ModuleError } from '../support/errors.ts';
@@ -16,7 +18,7 @@ import { contentOf, type DefinedTest, defineTest, isDefinedTest } from './defini
 import { hasPrograms, isAtomic, type Test, type TestContent, type TestOverrides } from './definition/tests/test.ts';
 import { testArraysOf, withArrayMembers } from './definition/tests/test-arrays.ts';
 import type { TestDefinition } from './definition/tests/test-definition.ts';
-import { redactLoadingError, withSecrets } from './runs/with-secrets.ts';
+import { withSecrets } from './runs/with-secrets.ts';
 
 /** A test file, with the changes that flags make to its tests. Plain data. */
 export interface TestModule extends FileModule {
@@ -45,7 +47,9 @@ export interface TestModule extends FileModule {
  * @throws ModuleError if a file can't be loaded or has no valid systems
  */
 export function loadCatalog(modules: readonly (string | TestModule)[]): Promise<Catalog> {
-  return catalogOf(modules, { define, open }).catch(redactLoadingError);
+  return catalogOf(modules, { define, open }).catch((error: unknown) => {
+    throw new Redactor(knownSecrets()).redactError(error);
+  });
 }
 
 function define({ definition }: TestModule): ModuleExports | undefined {
@@ -83,7 +87,6 @@ async function openTest(definition: TestContent, exportName: string, module: Tes
   const origin = { file: resolve(file), exportName, overrides };
   const test = completeTest({ ...definition, ...(name && { name }) }, origin);
   const system = hasPrograms(test) ? await describePrograms(test, module) : await describeServices(test, module);
-  // Every test passes through here, so no runner can skip redaction.
   const redacted = withSecrets({ ...system, options }, test);
   if (!isAtomic(test)) return withoutExperiments(redacted);
   const page = { pageOf: (await import('./atomicity/page/experiments-page.tsx')).experimentsPageOf };

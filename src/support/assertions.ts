@@ -1,7 +1,6 @@
 import assert from 'node:assert';
 import { channel } from 'node:diagnostics_channel';
 import type { JitiOptions } from 'jiti';
-import { optionalCacheFolder } from './build-cache.ts';
 
 /** A channel works even if the test file imports a different copy of this package. */
 const USES = channel('capcheck:assertion');
@@ -36,8 +35,6 @@ export function assertionOptions(...plugins: readonly object[]): JitiOptions {
   return {
     virtualModules: { 'capcheck:assert': observed(assert), 'capcheck:assert/strict': observed(assert.strict) },
     transformOptions: { babel: { plugins: [RENAME_IMPORTS, ...plugins] } },
-    // The keys of jiti's cache do not cover plugins, so it cannot be shared with other users of jiti.
-    fsCache: optionalCacheFolder('user-files') ?? false,
   };
 }
 

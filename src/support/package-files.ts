@@ -15,9 +15,6 @@ export const PROGRAMS = {
 /** The folder of the running code: `dist` or `src`. */
 export const CODE_ROOT: URL = new URL('../', import.meta.url);
 
-/** The part of the build that nearly every command needs. */
-export const SHARED_SCRIPT: URL = packageFile('dist/chunks/shared.cjs');
-
 interface Manifest {
   readonly version: string;
   readonly exports: Readonly<Record<string, string | { readonly default: string }>>;

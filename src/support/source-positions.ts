@@ -47,12 +47,10 @@ export function originOf({ file: place, line, column }: Position): Position {
  */
 export function mapStackTraces(): void {
   const format = Error.prepareStackTrace as (error: Error, sites: NodeJS.CallSite[]) => string;
-  const { href } = packageFile('dist/');
-  // Node names a module by its URL, and a script by its path.
-  const built = [href, localPath(href)].map((folder) => RegExp.escape(folder)).join('|');
-  const places = new RegExp(`((?:${built})\\S+):(\\d+):(\\d+)`, 'g');
+  const built = packageFile('dist/').href;
   Error.prepareStackTrace = (error, sites) =>
-    format(error, sites).replace(places, (_, file: string, line, column) => {
+    format(error, sites).replace(/(file:\S+):(\d+):(\d+)/g, (place, file: string, line, column) => {
+      if (!file.startsWith(built)) return place;
       const origin = originOf({ file, line: Number(line), column: Number(column) });
       return `${origin.file}:${origin.line}:${origin.column}`;
     });

@@ -3,7 +3,7 @@ import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { assertionOptions } from './assertions.ts';
 import { ModuleError } from './errors.ts';
-import { createJiti } from './jiti.ts';
+import { createCachingJiti } from './jiti.ts';
 import { entryFile, publicEntries } from './package-files.ts';
 import { addUserFile } from './stack-frames.ts';
 import { UnknownNameError } from './unknown-name-error.ts';
@@ -57,7 +57,7 @@ export async function importFile(
     Object.entries(publicEntries()).map(([specifier, entry]) => [specifier, fileURLToPath(entryFile(entry))]),
   );
   try {
-    const loader = createJiti(import.meta.url, {
+    const loader = createCachingJiti(import.meta.url, 'user file', {
       alias: { ...alias, ...aliases },
       interopDefault: false,
       ...assertionOptions(defaultImportsOfCommonJs),

@@ -42,7 +42,7 @@ test("the harness's own frames show their .ts file and line", async () => {
     env: { NODE_OPTIONS: `--import="${SPY}"` },
   });
   const [, file, line] = /(src\/report\/terminal\.ts):(\d+):\d+/.exec(err)!;
-  expect(readFileSync(packageFile(file!), 'utf8').split('\n')[Number(line) - 1]).toContain('stream.write(');
+  expect(readFileSync(packageFile(file!), 'utf8').split('\n')[Number(line) - 1]).toContain('write(text)');
   expect(err).not.toMatch(/\/dist\/\S+\.c?js:/);
 });
 

@@ -1,8 +1,8 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { release } from 'node:os';
 import { dirname, join } from 'node:path';
-import { hashOf } from '../../../src/services/support/disk-cache.ts';
 import { cacheFolder } from '../../../src/support/build-cache.ts';
+import { hashOf } from '../../../src/support/disk-cache.ts';
 import { KNOWN_FAILURES } from './known-failures.ts';
 import type { TestModule } from './suite.ts';
 

@@ -85,7 +85,7 @@ function watch(system: System, view: CaseView, sequence: StepSequence, { plan, d
     }),
     watched,
     // Checking a run redacts its secrets.
-    states: (system.secrets === undefined ? run : checkRun(system, run).run).states!,
+    states: (system.secrets === false ? run : checkRun(system, run).run).states!,
   };
 }
 

@@ -60,7 +60,7 @@ export async function compareProcesses(
 
 function withoutSecrets({ systems }: Catalog, problem: Nondeterminism): Nondeterminism {
   const { secrets } = systemNamed(systems, problem.request.system);
-  return secrets === undefined ? problem : new Redactor(secrets).learn(problem).redact(problem);
+  return secrets === false ? problem : new Redactor(secrets ?? {}).learn(problem).redact(problem);
 }
 
 function print(

@@ -1,5 +1,7 @@
 import type { Spec } from '../../checkers/linearizability/spec.ts';
 import { convertingErrors } from '../../checkers/linearizability/spec-hints/by-key.ts';
+import { knownSecrets } from '../../definition/secrets/known-secrets.ts';
+import { Redactor } from '../../definition/secrets/redactor.ts';
 import { requireFields, UsageError } from '../../support/errors.ts';
 import { existsSync, statSync } from 'node:fs';
 import { type CheckJob, mayReadOtherwise } from '../../actions/check/check.ts';
@@ -51,7 +53,8 @@ export const CHECK: CommandDefinition = {
     const text = hasSteps ? 'still checking; --steps limits the search' : 'still checking';
     // The steps of a custom spec may be arbitrarily slow.
     const isLarge = options.follow ?? (mayBeLarge(paths) || isCustomSpec(options.spec ?? ''));
-    return withProgressLines({ text, isLarge }, async (status) => {
+    const redactor = options.showSecrets === true ? undefined : new Redactor(knownSecrets());
+    const checked = withProgressLines({ text, isLarge }, async (status) => {
       const input = openLiveInput(paths, options, status);
       const jobs: CheckJob[] = [];
       for (const path of paths) {
@@ -61,7 +64,7 @@ export const CHECK: CommandDefinition = {
       }
       if (paths.length > 1) refuseFlags(given, ['dot', 'visualize'], 'requires a single history');
       try {
-        const code = await checkFiles(jobs, { ...options, threads: flags.workers }, terminal, input);
+        const code = await checkFiles(jobs, { ...options, threads: flags.workers, redactor }, terminal, input);
         for (const { file } of code === exitCodeOf('unknown') ? jobs.filter(mayReadOtherwise) : [])
           for (const line of await advise(file, options, load))
             (options.json ? terminal.err : terminal.out)(`${line}\n`);
@@ -71,6 +74,9 @@ export const CHECK: CommandDefinition = {
         const advice = await advise(error.place.file, options, load, error);
         throw new HistoryError([error.problem, ...advice].join('\n'), error.place);
       }
+    });
+    return checked.catch((error: unknown) => {
+      throw redactor?.redactError(error) ?? error;
     });
   },
 };

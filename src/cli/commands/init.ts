@@ -27,7 +27,11 @@ export const INIT: CommandDefinition = {
   examples: ['capcheck init', EXAMPLE, 'capcheck init --migrate "python manage.py migrate" --env SECRET_KEY=test'],
   async run(input) {
     if (existsSync(FILE)) throw new UsageError(`${FILE} already exists; remove it to write a new one.`);
-    const { schema, migrate = [], env = [] } = input.flags;
+    const { schema, migrate = [] } = input.flags;
+    const env = (input.flags.env ?? []).map(([name, value]) => {
+      if (value === undefined) throw new UsageError(`--env must have the form NAME=VALUE; got "${name}".`);
+      return [name, value] as const;
+    });
     if (schema !== undefined && !existsSync(schema))
       throw new UsageError(`--schema: ${schema} does not exist; expected an SQL file or a folder of SQL migrations.`);
     const service = {

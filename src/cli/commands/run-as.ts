@@ -29,7 +29,7 @@ export const CAMPAIGN: CommandDefinition<'seeds' | 'resumable'> = {
   run,
 };
 
-const SIMULATION_NAMES: readonly OptionName[] = ['bin', 'set', 'ops', 'queue', 'logNetSend', 'logNetRecv'];
+const SIMULATION_NAMES: readonly OptionName[] = ['bin', 'env', 'set', 'ops', 'queue', 'logNetSend', 'logNetRecv'];
 const DOCTOR_NAMES: readonly OptionName[] = ['doctor', 'variant', 'module'];
 
 export const LIVE: CommandDefinition<'seeds' | 'live' | 'bail'> = {

@@ -48,6 +48,7 @@ export const CHECK_OPTIONS = {
       'maximum number of edges and reads to visit (default: 500 million, about 20 s)',
     (flag, given) => parseCount(flag, given, MAX_STEPS),
   ),
+  showSecrets: toggle('--show-secrets', 'do not replace passwords, keys and tokens with placeholders'),
   trustHints: toggle(
     '--trust-hints',
     'with a custom --spec: rely on its hints (footprint, key …) instead of confirming the verdict without them',

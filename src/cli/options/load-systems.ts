@@ -3,6 +3,8 @@ import { resolve } from 'node:path';
 import type { Catalog } from '../../definition/catalog.ts';
 import { variantName } from '../../definition/export-names.ts';
 import type { Plan, RecordedOptions } from '../../definition/plan.ts';
+import { findSecrets } from '../../definition/secrets/known-secrets.ts';
+import { Redactor } from '../../definition/secrets/redactor.ts';
 import { maelstromNode } from '../../services/definition/nodes/maelstrom-node.ts';
 import type { TestOverrides } from '../../services/definition/tests/test.ts';
 import type { TestDefinition } from '../../services/definition/tests/test-definition.ts';
@@ -11,6 +13,7 @@ import { SIMULATED_STORES, STORE_NAMES } from '../../services/stores/catalogue.t
 import { UsageError } from '../../support/errors.ts';
 import { readText } from '../../support/read-text.ts';
 import { parseName } from '../../support/unknown-name-error.ts';
+import { holdingPrints } from '../output/redact-prints.ts';
 import { findModules, isSourceFile, type WantedCode } from './find-modules.ts';
 import { optionNames } from './option.ts';
 import { type Flags, type OptionName, parseFlags, refuseFlags, type TypedFlags } from './table.ts';
@@ -25,6 +28,15 @@ export type LoadCatalog = (
 ) => Promise<Catalog>;
 
 type CaseToLoad = { readonly path: string; readonly plan: Plan } & Pick<TestModule, 'engines'>;
+
+/** The program of `--bin`, with its arguments and the variables of `--env`. */
+interface Program {
+  readonly path: string;
+  readonly args: readonly string[];
+  readonly env: readonly Variable[];
+}
+
+type Variable = NonNullable<Flags['env']>[number];
 
 /** The code that a command line names. */
 export interface NamedCode {
@@ -47,7 +59,8 @@ const DEFAULT_IDS: readonly string[] = ['n1', 'n2', 'n3', 'n4', 'n5'];
  * @throws UsageError if the command line names more than one of files, stores and a program
  */
 export function createLoader(typed: TypedFlags, code: NamedCode): LoadCatalog {
-  const { module: option = [], bin } = parseFlags(typed);
+  const { module: option = [], bin, env = [] } = parseFlags(typed);
+  const program = bin === undefined ? undefined : { path: bin, args: code.programArgs, env };
   // A file among the arguments goes last, so that `--variant` selects among its exports.
   const named = [...new Set([...option, ...code.names.filter(isSourceFile)])];
   if (bin !== undefined && named.length > 0)
@@ -64,21 +77,23 @@ export function createLoader(typed: TypedFlags, code: NamedCode): LoadCatalog {
     // If the user didn't pass the case's code, load nothing. `validateCase` will then explain which flag is missing.
     if ((options['workload'] !== undefined) !== (bin !== undefined)) return [];
     if (options['live'] === true && !file && bin === undefined && !isStore) return [];
-    return chooseModules(options, bin, { ...code, file, otherFiles, names: [plan.system], engines });
+    return chooseModules(options, program, { ...code, file, otherFiles, names: [plan.system], engines });
   };
   const catalogs = new Map<string, Catalog>();
   return async (changes = {}) => {
+    if (bin === undefined) refuseFlags(typed, ['env'], 'requires --bin; in a test file, give each node its "env"');
     const modules =
       'plan' in changes
         ? modulesOfCase(changes)
-        : chooseModules(recordFlags(changes.flags ?? typed), bin, {
+        : chooseModules(recordFlags(changes.flags ?? typed), program, {
             ...code,
             ...(changes.file === undefined ? { file, otherFiles } : { file: changes.file }),
             names: [...code.names, ...store],
             needsAll: (typed.scenario ?? typed.guarantee ?? typed.canary) !== undefined,
           });
     const key = JSON.stringify(modules);
-    const catalog = catalogs.get(key) ?? (await (await import('../../services/load-catalog.ts')).loadCatalog(modules));
+    const { loadCatalog } = await import('../../services/load-catalog.ts');
+    const catalog = catalogs.get(key) ?? (await holdingPrints(() => loadCatalog(modules)));
     catalogs.set(key, catalog);
     return catalog;
   };
@@ -113,7 +128,7 @@ function readRecorded(path: string, { options = {} }: Plan): RecordedOptions {
 
 function chooseModules(
   options: RecordedOptions,
-  bin: string | undefined,
+  program: Program | undefined,
   code: NamedCode & WantedCode & Pick<TestModule, 'engines'>,
 ): readonly (string | TestModule)[] {
   const flags = parseFlags(options);
@@ -131,14 +146,27 @@ function chooseModules(
     ...(archiveData !== undefined && { archivesData: archiveData }),
   };
   const changes = { isLive, overrides, options, engines: code.engines };
-  if (bin === undefined) return findModules(code, changes);
-  const args = code.programArgs;
-  const definition = defineProgramTest(flags, bin, args);
-  return [{ ...changes, file: resolve(definition.name!), definition, bin: { path: bin, args } }];
+  if (program === undefined) return findModules(code, changes);
+  const definition = defineProgramTest(flags, program);
+  const bin = { ...program, env: program.env.map(printedVariable) };
+  return [{ ...changes, file: resolve(definition.name!), definition, bin }];
+}
+
+function withValue([name, value = process.env[name]]: Variable): readonly [name: string, value: string] {
+  if (value === undefined)
+    throw new UsageError(`--env ${name}: this variable is not set. Export it, or add its value.`);
+  return [name, value];
+}
+
+/** The word of `--env` in a printed command. Pages show it too, so a secret then has to come from the shell. */
+function printedVariable([name, value]: Variable): string {
+  const variables = { [name]: value };
+  const isSecret = new Redactor({ values: findSecrets({}, [variables]) }).redact(variables) !== variables;
+  return value === undefined || isSecret ? name : `${name}=${value}`;
 }
 
 /** Builds a test from `maelstrom test` flags. As in Maelstrom, it has no faults unless they are requested. */
-function defineProgramTest(flags: Flags, bin: string, args: readonly string[]): TestDefinition {
+function defineProgramTest(flags: Flags, { path, args, env }: Program): TestDefinition {
   const { workload = '', node, nodes, nodeCount } = flags;
   const counted = nodeCount === undefined ? DEFAULT_IDS : Array.from({ length: nodeCount }, (_, i) => `n${i}`);
   const ids = node ?? (nodes === undefined ? counted : splitList(nodes));
@@ -146,7 +174,7 @@ function defineProgramTest(flags: Flags, bin: string, args: readonly string[]): 
   const settings = PROGRAM_NAMES.filter((name) => name !== 'workload' && !name.startsWith('node') && name in flags);
   return {
     name: `maelstrom-${variantName(workload)}`,
-    nodes: { program: maelstromNode(bin, { ids, args }) },
+    nodes: { program: maelstromNode(path, { ids, args, env: Object.fromEntries(env.map(withValue)) }) },
     workload,
     faults: [],
     maelstrom: Object.fromEntries(settings.map((name) => [name, flags[name]])),

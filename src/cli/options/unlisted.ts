@@ -5,7 +5,7 @@ import { TEST_NAMES } from './table.ts';
 import { LIVE_NAMES, PROGRAM_OPTIONS } from './test-options.ts';
 
 export const FOR_PROGRAMS: Unlisted = {
-  options: ['bin', ...optionNames(PROGRAM_OPTIONS)],
+  options: ['bin', 'env', ...optionNames(PROGRAM_OPTIONS)],
   note: 'With --bin PATH, it also accepts the options under "Programs" in `capcheck maelstrom --help`.',
 };
 

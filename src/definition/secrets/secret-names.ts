@@ -17,12 +17,12 @@ const OTHER_TOKEN = /^(?:[Pp]ass|[Pp]wd)$|(?:[Pp]assword|PASSWORD|[Ss]ecret|SECR
  * Matches environment variables such as `STRIPE_KEY`. Only upper case counts, because most lower-case names that end in
  * `key` are harmless, such as `idempotency_key`.
  */
-const VARIABLE = /_(?:KEY|PASS|PWD)$/;
+const VARIABLE = /_(?:KEY|PASS|PWD?)$/;
 /** Matches the ids at the end of a Redis key, as in `reset_token:17`. */
 const IDS_OF_KEY = /(?::(?:[^:\d]*\d[^:]*|\*)){1,3}$/;
 /** Every name above contains one of these fragments. URLs match too, since their passwords have no name. */
 const PART_OF_NAME =
-  /pass|pwd|secret|token|key|credential|auth|bearer|cookie|jwt|salt|sess|code|mysql|mariadb|failing row|:\/\//i;
+  /pass|pw|secret|token|key|credential|auth|bearer|cookie|jwt|salt|sess|code|mysql|mariadb|failing row|:\/\//i;
 /** Numbers and times are not redacted, because checkers compute with them (fencing tokens, for example). */
 const NUMBER_OR_TIME = /^(?:-?[\d.]+|\d{4}-\d\d-\d\d[\d:.TZ +-]*)$/;
 const NO_VALUE = /^(?:|null|true|false|[?*…]|<\d+ bytes>)$/i;

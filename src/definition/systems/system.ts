@@ -124,8 +124,8 @@ export interface CodeSource {
   readonly module?: string;
   /** In the source of a catalog: the further modules that the user has named. */
   readonly otherModules?: readonly string[];
-  /** `--bin` and the arguments after `--`, as they were typed. */
-  readonly bin?: { readonly path: string; readonly args: readonly string[] };
+  /** `--bin`, the arguments after `--` and each `--env`, as they were typed. A secret variable has only its name. */
+  readonly bin?: { readonly path: string; readonly args: readonly string[]; readonly env?: readonly string[] };
   /** The flags that change or define the test. */
   readonly options: RecordedOptions;
   /** The `codeHash` of all loaded systems that have one. */
@@ -169,8 +169,8 @@ export interface System extends Pick<FaultField, 'primaries' | 'whyImmune' | 'fa
   readonly conditions?: readonly Condition[];
   /** The verdict that the test expects. Commands report the opposite verdict and exit with a non-zero code. */
   readonly expectedVerdict?: ExpectedVerdict;
-  /** If set, these secrets and those with common names are redacted in the results of its runs. */
-  readonly secrets?: Secrets;
+  /** Secrets to redact in the results of its runs, besides those with common names or formats. `false` shows all. */
+  readonly secrets?: Secrets | false;
   /** Executes its plans. `defineSystem` defaults to the simulation, with the nodes of `build`. */
   readonly runner: Runner;
   /** For a test: the flags that changed it. Plans record them. */

@@ -28,6 +28,7 @@ const ROLES = [STORE, prefixRole('host'), prefixRole('worker'), singleRole(PROVI
 export const CADENCE: DefinedSystem = defineSystem({
   name: 'cadence',
   title: 'durable workflows that replay their history after a crash',
+  secrets: false,
   original: ORIGINAL,
   claim: CLAIM,
   variants: VARIANTS,

@@ -39,6 +39,7 @@ const ROUND_TRIP_MICROS = 100_000;
 export const DYNAMO: DefinedSystem = defineSystem({
   name: 'dynamo',
   title: 'a shopping cart that accepts every addition and merges later',
+  secrets: false,
   original: ORIGINAL,
   claim: CLAIM,
   variants: VARIANTS,

@@ -23,6 +23,7 @@ import { drawTopology, PHASES, WORKLOAD } from './workload.ts';
 export const DYNAMODB: DefinedSystem = defineSystem({
   name: 'dynamodb',
   title: 'a global table: strong per region, last writer wins globally',
+  secrets: false,
   original: ORIGINAL,
   claim: CLAIM,
   variants: VARIANTS,

@@ -26,6 +26,7 @@ const SETTING_RANGES: SettingRanges = {
 export const EVCACHE: DefinedSystem = defineSystem({
   name: 'evcache',
   title: 'a cache replicated across zones; stronger than real EVCache',
+  secrets: false,
   original: ORIGINAL,
   claim: CLAIM,
   variants: VARIANTS,

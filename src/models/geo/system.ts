@@ -13,6 +13,7 @@ import { drawTopology, PHASES, WORKLOAD } from './workload.ts';
 export const GEO: DefinedSystem = defineSystem({
   name: 'geo',
   title: 'driver locations in map cells, sharded and handed over',
+  secrets: false,
   original: ORIGINAL,
   claim: CLAIM,
   variants: VARIANTS,

@@ -35,6 +35,7 @@ const MAX_SPREAD_SHARDS = 3;
 export const INVENTORY: DefinedSystem<ExpiryConfig> = defineSystem({
   name: 'inventory',
   title: 'reservations that never oversell the stock',
+  secrets: false,
   original: ORIGINAL,
   claim: CLAIM,
   mechanisms: { clockErrorMicros: CLOCK_ERROR_MICROS },

@@ -49,6 +49,7 @@ const ROUND_TRIP_MICROS = 120_000;
 export const KAFKA: DefinedSystem<Partial<Config>> = defineSystem<Partial<Config>>({
   name: 'kafka',
   title: 'a replicated log with transactions and consumer groups',
+  secrets: false,
   original: ORIGINAL,
   claim: CLAIM,
   mechanisms: { acksAll: true },

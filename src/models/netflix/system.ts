@@ -37,6 +37,7 @@ const SETTING_RANGES: SettingRanges = {
 export const NETFLIX: DefinedSystem = defineSystem({
   name: 'netflix',
   title: 'streaming that degrades instead of failing; views count once',
+  secrets: false,
   original: ORIGINAL,
   claim: CLAIM,
   variants: VARIANTS,

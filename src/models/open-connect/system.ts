@@ -15,6 +15,7 @@ const APPLIANCES = ['isp-1', 'isp-2', 'isp-3', 'ix-1', 'ix-2'];
 export const OPEN_CONNECT: DefinedSystem = defineSystem({
   name: 'open-connect',
   title: 'video from prefilled caches, at a lower quality if necessary',
+  secrets: false,
   original: ORIGINAL,
   claim: CLAIM,
   workload: WORKLOAD,

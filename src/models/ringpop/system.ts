@@ -46,6 +46,7 @@ const ROUND_TRIP_MICROS = 80_000;
 export const RINGPOP: DefinedSystem<Partial<Config>> = defineSystem<Partial<Config>>({
   name: 'ringpop',
   title: 'dispatch on gossip membership; one trip per driver at a time',
+  secrets: false,
   original: ORIGINAL,
   claim: CLAIM,
   mechanisms: { isStandbySynchronous: true },

@@ -28,6 +28,7 @@ import { clustersOf, drawTopology, PHASES, TRIGGERS, WORKLOAD } from './workload
 export const SCHEMALESS: DefinedSystem = defineSystem({
   name: 'schemaless',
   title: 'immutable cells, buffered while their leader is unreachable',
+  secrets: false,
   original: ORIGINAL,
   claim: CLAIM,
   variants: VARIANTS,

@@ -64,6 +64,7 @@ const ROLES: readonly Role[] = [
 export const SPANNER: DefinedSystem<TimeConfig> = defineSystem<TimeConfig>({
   name: 'spanner',
   title: 'transactions in real-time order, with bounded clock error',
+  secrets: false,
   original: ORIGINAL,
   claim: CLAIM,
   mechanisms: { leapSecond: 'smear' },

@@ -40,6 +40,7 @@ const ROLES = [DATABASE, prefixRole('api-'), ...[BROKER, WEBHOOKS, CARD_NETWORK,
 export const STRIPE: DefinedSystem<Config> = defineSystem({
   name: 'stripe',
   title: 'payments that are charged once, however often clients retry',
+  secrets: false,
   original: ORIGINAL,
   claim: CLAIM,
   mechanisms: CONFIG,

@@ -18,6 +18,7 @@ const SERVERS = [1, 2, 3, 4, 5].map((i): PlannedServer => ({
 export const SYNOD: DefinedSystem = defineSystem({
   name: 'synod',
   title: 'single-decree Paxos: write-once registers',
+  secrets: false,
   claim: CLAIM,
   variants: VARIANTS,
   runsByDefault: false,

@@ -13,6 +13,7 @@ import { drawTopology, PHASES, WORKLOAD } from './workload.ts';
 export const TWITTER: DefinedSystem = defineSystem({
   name: 'twitter',
   title: 'home timelines, fanned out on write or merged on read',
+  secrets: false,
   original: ORIGINAL,
   claim: CLAIM,
   variants: VARIANTS,

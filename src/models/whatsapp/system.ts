@@ -49,6 +49,7 @@ const CONNECT_SECONDS = 2;
 export const WHATSAPP: DefinedSystem<Config> = defineSystem({
   name: 'whatsapp',
   title: 'messages that arrive once and in order, with truthful ticks',
+  secrets: false,
   original: ORIGINAL,
   claim: CLAIM,
   mechanisms: CONFIG,

@@ -1,4 +1,5 @@
 import type { SyncScope } from '../../simulation/disk.ts';
+import type { Variables } from '../support/node-environment.ts';
 import type { SessionReport, SupervisorMessage } from './linux/messages.ts';
 import type { Launch, SupervisorSession } from './linux/session.ts';
 import type { BootedMachine } from './node/process/machine.ts';
@@ -8,6 +9,8 @@ export interface ProgramSpec {
   /** Absolute path of an executable, a script, a `.wasm` file or the folder of a Go package. */
   readonly path: string;
   readonly args: readonly string[];
+  /** The variables that the test gives it. */
+  readonly env?: Variables;
 }
 
 export type EngineName = 'node' | 'wasi' | 'supervisor' | 'real-time';

@@ -24,6 +24,7 @@ import { type ServiceTest, supervisedRolesOf, type Test } from '../definition/te
 import { inNamespaces, inOwnLoopback } from '../support/machine.ts';
 import { endWithThisProcess, killAfterThisProcess, onEachLine } from '../support/processes.ts';
 import { SERVICE_PROGRAMS } from '../support/programs.ts';
+import { restrictWrites } from '../support/restrict-writes.ts';
 import { makeTemporaryFolder } from '../support/temporary-folder.ts';
 import { planOverlays } from '../support/user-files.ts';
 import { certifyAliases } from './aliases.ts';
@@ -46,7 +47,8 @@ export async function runLive(test: ServiceTest, plan: Plan, options: RunContext
   const { signal, onOperation, onProgress, isViolated } = options;
   const { file, exportName, overrides } = test;
   const directory = resolve(options.directory ?? makeTemporaryFolder('capcheck-run-'));
-  const evidence = new Evidence(directory, options.system.secrets);
+  const { secrets = {} } = options.system;
+  const evidence = new Evidence(directory, secrets === false ? undefined : secrets);
   const proxies = usesProxies(test);
   // Clients of an AP system should notice no partition. But a command could bypass the proxies, and so the fault.
   const mustBeNoticed = test.cap !== 'AP' || (proxies && supervisedRolesOf(test).length > 0);
@@ -56,10 +58,18 @@ export async function runLive(test: ServiceTest, plan: Plan, options: RunContext
 
   const hasNamespaces = !proxies && test.live.machines === undefined;
   const prefix = hasNamespaces ? [...endWithThisProcess(), ...inNamespaces()] : proxies ? inOwnLoopback() : undefined;
-  const overlays = prefix && planOverlays(dirname(file), overrides.archivesData === true ? [directory] : []);
+  const kept = overrides.archivesData === true ? [directory] : [];
+  const overlays = prefix && planOverlays(dirname(file), kept);
   const inOverlays = overlays ? ['sh', '-c', `${overlays.script}\nexec "$@"`, 'sh'] : [];
   const testLayers = overlays?.layers ?? [];
-  const driver = startDriver([...(prefix ?? []), ...inOverlays], hasNamespaces, trust);
+  // Remote servers get copies on their machines, and the connections to them need the user's real files.
+  const needsCopy = overlays === undefined && test.live.machines === undefined;
+  const restriction = needsCopy ? restrictWrites(makeTemporaryFolder('capcheck-'), kept) : undefined;
+  const confinement = restriction?.prefix ?? [...(prefix ?? []), ...inOverlays];
+  const driver = startDriver(confinement, hasNamespaces, {
+    ...trust,
+    ...(restriction && { TMPDIR: restriction.env.TMPDIR }),
+  });
   const closed = new Promise<string>((done) => {
     driver.on('error', ({ message }) => done(message));
     driver.on('close', (code, signalName) => done(signalName ?? `exit code ${code}`));
@@ -98,8 +108,6 @@ export async function runLive(test: ServiceTest, plan: Plan, options: RunContext
   const gateways = new Gateways(test, (message) => interrupt({ type: 'failed', message }));
   try {
     const origin = { file, exportName, overrides };
-    // Remote servers get copies on their machines, and the connections to them need the user's real files.
-    const needsCopy = overlays === undefined && test.live.machines === undefined;
     // Only this process sees the machine's own sockets.
     const foreignSockets = prefix && listStoreSockets();
     void gateways.sockets.then(
@@ -112,7 +120,7 @@ export async function runLive(test: ServiceTest, plan: Plan, options: RunContext
           proxies,
           foreignSockets,
           testLayers,
-          needsCopy,
+          ownFolders: restriction?.env,
           gatewaySockets,
           caveats: gateways.caveats,
         }),

@@ -18,11 +18,11 @@ import { deserialize, serialize } from 'node:v8';
 import { constants, deflateSync, inflateSync } from 'node:zlib';
 import { attempt } from '../../support/attempt.ts';
 import { cacheFolder } from '../../support/build-cache.ts';
+import { type CacheEntry, cacheEntryAt, hashOf } from '../../support/disk-cache.ts';
 import { hashPackage } from '../../support/hash-package.ts';
 import { memoized } from '../../support/memoized.ts';
 import { CODE_ROOT } from '../../support/package-files.ts';
 import type { PathListener } from '../definition/nodes/node-implementation.ts';
-import { type CacheEntry, cacheEntryAt, hashOf } from '../support/disk-cache.ts';
 
 /** Only the most recently used entries are kept. An entry with a database takes a few megabytes. */
 const MAX_ENTRIES = 100;

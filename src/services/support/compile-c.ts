@@ -1,8 +1,8 @@
 import { spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
+import { cacheEntry } from '../../support/disk-cache.ts';
 import { packageFile } from '../../support/package-files.ts';
-import { cacheEntry } from './disk-cache.ts';
 
 /** The flags of `CAPCHECK_CFLAGS` come last, so that they override ours. */
 function withExtraFlags(flags: readonly string[]): string[] {

@@ -1,5 +1,5 @@
+import { readEnvFiles } from '../../support/env-files.ts';
 // Recognizes the variables that locate a store, such as a developer's own.
-import { readEnvFiles } from './env-files.ts';
 
 /** The default port for each store URL scheme. */
 export const STORE_PORTS: ReadonlyMap<string, number> = new Map([
@@ -23,7 +23,7 @@ const STORE_ADDRESS = new RegExp(
  */
 const ROUTING_VARIABLE = /^((https?|all)_proxy|port)$/i;
 
-/** Removes the variables that locate a store, so that neither commands nor hooks inherit them. */
+/** Removes the variables that locate a store, so that the hooks and clients of a live run don't see them. */
 export function forgetForeignStores(env: NodeJS.ProcessEnv): void {
   for (const [name, value = ''] of Object.entries(env))
     if (STORE_VARIABLE.test(name) || ROUTING_VARIABLE.test(name) || STORE_ADDRESS.test(value))

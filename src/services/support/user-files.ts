@@ -1,5 +1,6 @@
 // Keeps real processes from changing the user's files. In a mount namespace, they get overlays, and all else is
-// read-only. Without one, they get a copy of the project. Both guard against accidents, and not against hostile code.
+// read-only. Without one, they get a copy of the project; see also `restrict-writes.ts`. These guard against accidents,
+// and not against hostile code.
 import { spawnSync } from 'node:child_process';
 import {
   constants,
@@ -94,12 +95,12 @@ export interface Overlays {
  * Plans an overlay in memory on a folder, its project, and the folders in which programs keep state.
  * A folder that Linux refuses to overlay is read-only, like all others.
  *
- * @param kept folders that stay real and writable, as the user's cache folder does
+ * @param kept folders that stay real and writable, as capcheck's cache does
  */
 export function planOverlays(folder: string, kept: readonly string[]): Overlays {
   const stage = stageFolder();
   const own = realpathSync(folder);
-  const real = realPaths([...kept, attempt(() => dirname(cacheFolder())) ?? []].flat());
+  const real = realPaths([...kept, attempt(cacheFolder) ?? []].flat());
   const wanted = realPaths([own, projectOf(own), homedir(), tmpdir(), ...STATE_FOLDERS]);
   const roots = wanted.filter((path) => path !== '/');
   const mounts = listMounts();
@@ -178,16 +179,17 @@ export function openNamespaces(folder: string, kept: string): readonly string[] 
  * Copies the project that contains a folder, for a machine without mount namespaces. Installed packages are linked,
  * since they are large and can be installed again.
  *
+ * @param parent the folder that receives the copy
  * @returns a function that gives a path's counterpart in the copy, or undefined for a path outside the project
  * @throws ModuleError if the folder belongs to no project that can be copied
  */
-export function copyProject(folder: string): (path: string) => string | undefined {
+export function copyProject(folder: string, parent: string = tmpdir()): (path: string) => string | undefined {
   const project = projectOf(realpathSync(folder));
   if (isShared(project))
     throw new ModuleError(
       `without namespaces, programs run in a copy of their project, but ${project} is too large to copy. Move the test and its programs to a folder of their own.`,
     );
-  const root = realpathSync(makeTemporaryFolder('capcheck-copy-'));
+  const root = realpathSync(makeTemporaryFolder('capcheck-copy-', parent));
   // The copy keeps the whole path, so that Node still finds the packages of the folders above the project.
   const counterpartOf = (path: string): string => join(root, path.replace(':', ''));
   const link = (path: string, target: string): void => symlinkSync(target, counterpartOf(path), 'junction');

@@ -119,7 +119,7 @@ export type Argv = readonly (string | number)[];
 export interface ProcessCommand {
   readonly argv: Argv;
   readonly env: Readonly<Record<string, string | undefined>>;
-  /** Adds `env` to capcheck's environment. The simulation inherits only the variables that locate runtimes. */
+  /** Adds `env` to the few variables of the shell that locate runtimes. */
   readonly inheritsEnv?: true;
   /** The working directory: the folder of the `test` file, a path from there, or the host's `data`. */
   readonly cwd: string;

@@ -8,6 +8,8 @@ export interface MaelstromNodeOptions {
   /** The node ids. Default: the role name, numbered from 1 if there are several nodes. */
   readonly ids?: readonly string[];
   readonly args?: readonly string[];
+  /** Environment variables. Of the shell's, a program inherits only a few, such as `PATH`. */
+  readonly env?: Readonly<Record<string, string>>;
 }
 
 /**
@@ -34,13 +36,14 @@ export function maelstromNode(path: string, options: MaelstromNodeOptions = {}):
     count: is.positiveInteger,
     ids: is.strings,
     args: is.listOf(is.anything),
+    env: is.object,
   });
-  const { ids, count = ids?.length ?? 1, args = [] } = options;
+  const { ids, count = ids?.length ?? 1, args = [], env = {} } = options;
   if (typeof path !== 'string')
     throw new TypeError(`maelstromNode() expects a path, as in maelstromNode('python3', { args: ['node.py'] }).`);
   if (count === 0) throw new TypeError('"ids" of maelstromNode() is empty.');
   if (ids !== undefined && ids.length !== count)
     throw new TypeError(`"count" is ${count}, but there are ${ids.length} ids.`);
   // As under WASI, the disk behaves like ext4.
-  return defineNode({ program: { path, args }, fileSystem: 'ordered', count, ...(ids && { ids }) });
+  return defineNode({ program: { path, args, env }, fileSystem: 'ordered', count, ...(ids && { ids }) });
 }

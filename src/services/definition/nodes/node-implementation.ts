@@ -16,8 +16,12 @@ export interface NodeImplementation extends ServerOptions {
   readonly count: number;
   /** Explicit host names, instead of names derived from the role. */
   readonly ids?: readonly string[];
-  /** Set for a program that speaks Maelstrom's protocol: its path and arguments as the user gave them. */
-  readonly program?: { readonly path: string; readonly args: readonly string[] };
+  /** Set for a program that speaks Maelstrom's protocol: its path, arguments and variables as the user gave them. */
+  readonly program?: {
+    readonly path: string;
+    readonly args: readonly string[];
+    readonly env: Readonly<Record<string, string>>;
+  };
   /**
    * The node's environment variables, arguments and other settings, as arbitrary plain data. Any secrets found here are
    * redacted from results.

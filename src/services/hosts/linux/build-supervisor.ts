@@ -1,10 +1,10 @@
 import { randomUUID } from 'node:crypto';
-import { existsSync, readdirSync, renameSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { cacheFolder } from '../../../support/build-cache.ts';
+import { cacheEntryAt, hashOf } from '../../../support/disk-cache.ts';
 import { packageFile } from '../../../support/package-files.ts';
 import { compileC, compilerInputs } from '../../support/compile-c.ts';
-import { hashOf } from '../../support/disk-cache.ts';
 
 const SOURCES = 'src/services/hosts/linux';
 const LIBRARY_FLAGS = ['-std=gnu23', '-O2', '-shared', '-fPIC'];
@@ -36,13 +36,16 @@ export function buildExtension(source: string): string {
 function build(name: string, sources: readonly string[], flags: readonly string[]): string {
   const hash = hashOf(compilerInputs(sources, flags));
   const path = join(cacheFolder(), `${name}-${hash.slice(0, 16)}`);
-  if (existsSync(path)) return path;
+  // Only an entry of the cache notices damage, but it cannot be executed.
+  const copy = cacheEntryAt(`${path}.copy`, [hash]);
+  if (existsSync(path) && copy.read()?.equals(readFileSync(path)) === true) return path;
 
   // Compile to a temporary file and rename it, since other threads or processes may be compiling too.
   const partial = `${path}.${randomUUID()}`;
   // As one unit, so that the compiler starts and reads the system's headers only once.
   const units = sources.filter((source) => source.endsWith('.c'));
   compileC(units.slice(-1), [...flags, ...units.slice(0, -1).flatMap((unit) => ['-include', unit])], partial);
+  copy.write(readFileSync(partial));
   renameSync(partial, path);
   return path;
 }

@@ -50,7 +50,7 @@ export interface WasiLimits {
  * modules use one worker thread per process, which is slower but just as deterministic.
  * @throws ProgramFailure if the file is not a WASI command
  */
-export function openWasiEngine({ path, args }: ProgramSpec, limits: WasiLimits = {}): Engine {
+export function openWasiEngine({ path, args, env = {} }: ProgramSpec, limits: WasiLimits = {}): Engine {
   const { maxJumps = 500_000_000, timeoutMillis = 30_000 } = limits;
   const bytes = readFileSync(path);
   const patched = compilePatched(bytes);
@@ -60,7 +60,7 @@ export function openWasiEngine({ path, args }: ProgramSpec, limits: WasiLimits =
     isExact: true,
     hasDisk: true,
     start({ seed, disk }) {
-      const options = { module, args, seed, disk };
+      const options = { module, args, env, seed, disk };
       return patched ? new GoProcess(options, maxJumps) : new WorkerProcess(options, timeoutMillis);
     },
   };

@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import { MICROS_PER_MILLI, NANOS_PER_MICRO } from '../../../support/units.ts';
+import type { Variables } from '../../support/node-environment.ts';
 import { type ClockReadings, type ProgramDisk, ProgramFailure, type StepResult } from '../engine.ts';
 import {
   type CommandExports,
@@ -23,11 +24,12 @@ const ABSOLUTE_TIME = 1;
 const MIN_SLEEP_MICROS = 1_000;
 /** Nothing of the real machine is visible, so that a run depends only on the module and its arguments. */
 const PROGRAM_NAME = 'program';
-const ENVIRONMENT = ['PWD=/', 'HOME=/'];
+const ENVIRONMENT = { PWD: '/', HOME: '/' };
 
 export interface HostOptions {
   readonly module: WasmModule;
   readonly args: readonly string[];
+  readonly env: Variables;
   readonly seed: number;
   readonly disk: ProgramDisk;
 }
@@ -60,10 +62,11 @@ export class WasiHost {
   /** When the current `poll_oneoff` was first attempted. */
   #pollStartMicros: number | undefined;
 
-  constructor({ module, args, seed, disk }: HostOptions, { block, onYield }: HostHooks) {
+  constructor(options: HostOptions, { block, onYield }: HostHooks) {
+    const { module, disk } = options;
     const nowMs = (): number => Math.floor(this.#read(REALTIME_CLOCK) / MICROS_PER_MILLI);
     this.#files = new FileCalls(this.memory, disk, nowMs);
-    const calls = { ...this.#files.calls(), ...this.#processCalls(args, seed, onYield) };
+    const calls = { ...this.#files.calls(), ...this.#processCalls(options, onYield) };
     const imports = wasm.Module.imports(module).map(({ name }) => [name, asImport(calls[name], block)]);
     this.exports = new wasm.Instance(module, { [WASI_MODULE]: Object.fromEntries(imports) as object }).exports;
     this.memory.attach(this.exports.memory);
@@ -98,12 +101,13 @@ export class WasiHost {
     throw error;
   }
 
-  #processCalls(args: readonly string[], seed: number, onYield: HostHooks['onYield']): SystemCalls {
+  #processCalls({ args, env, seed }: HostOptions, onYield: HostHooks['onYield']): SystemCalls {
     const { memory } = this;
     const fillRandom = randomBytes(seed);
+    const variables = Object.entries({ ...ENVIRONMENT, ...env }).map((entry) => entry.join('='));
     return {
       ...stringListCalls(memory, 'args', [PROGRAM_NAME, ...args]),
-      ...stringListCalls(memory, 'environ', ENVIRONMENT),
+      ...stringListCalls(memory, 'environ', variables),
       clock_res_get: (_clock: number, result: number) => memory.setU64(result, NANOS_PER_MICRO),
       clock_time_get: (clock: number, _precision: bigint, result: number) => {
         this.#nowMicros++;

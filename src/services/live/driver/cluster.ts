@@ -50,6 +50,7 @@ import {
   type Test,
 } from '../../definition/tests/test.ts';
 import { AS_NOBODY, asNobody, spawnAsNobody } from '../../support/machine.ts';
+import { inheritedEnvironment, type Variables } from '../../support/node-environment.ts';
 import { isBusy, processesWith, quoteForShell, runProgram } from '../../support/processes.ts';
 import { within } from '../../support/within.ts';
 import { trustFor } from '../aliases.ts';
@@ -86,6 +87,7 @@ interface ClusterOptions {
   readonly isIsolated: boolean;
   /** See `DriverRequest`. */
   readonly testLayers: readonly string[];
+  readonly ownFolders?: Variables | undefined;
   readonly journal: DriverJournal;
   /** Called with an error that must end the run. */
   readonly onFailure: (error: unknown) => void;
@@ -122,6 +124,7 @@ export class LiveCluster {
   readonly #mayWipe: boolean;
   readonly #lost: string[] = [];
   readonly #readiness: DefaultReadiness;
+  readonly #ownFolders: Variables | undefined;
   /** The processes that each store had when it was last ready. */
   readonly #readyStores = new Map<string, string>();
   readonly #disturbances = new Set<LiveDisturbance>();
@@ -130,12 +133,13 @@ export class LiveCluster {
   constructor(
     test: ServiceTest,
     plan: Plan,
-    { proxies, gatewaySockets, isIsolated, testLayers, journal, onFailure }: ClusterOptions,
+    { proxies, gatewaySockets, isIsolated, testLayers, ownFolders, journal, onFailure }: ClusterOptions,
   ) {
     this.test = test;
     this.proxies = proxies;
     this.isIsolated = isIsolated;
     this.#journal = journal;
+    this.#ownFolders = ownFolders;
     this.#roles = startOrderOf(test);
     const has = (kind: FaultKind): boolean => plan.faults.some((fault) => fault.kind === kind);
     this.#mayWipe = plan.faults.some(({ kind }) => isCustomKind(kind));
@@ -355,7 +359,7 @@ export class LiveCluster {
       const { env, inheritsEnv, cwd, refusesRoot = false, quitSignal } = command;
       const argv = [...EXEC, ...command.argv, ...(i === 0 ? flags : [])].map(String);
       const folder = cwd === 'data' ? context.host.data : workingFolder(cwd, context.directory);
-      // A remote machine has its own environment.
+      // A remote machine has its own values of the inherited variables.
       if (this.#machines.has(name))
         return {
           argv: [...(refusesRoot ? AS_NOBODY : []), ...argv],
@@ -370,7 +374,8 @@ export class LiveCluster {
           ? spawnAsNobody(argv)
           : { argv: [...prefix, ...(refusesRoot ? asNobody() : []), ...argv] }),
         env: {
-          ...(inheritsEnv && process.env),
+          ...(inheritsEnv && inheritedEnvironment()),
+          ...this.#ownFolders,
           ...env,
           ...trustFor(this.test),
           ...this.clocks?.environmentOf(name),

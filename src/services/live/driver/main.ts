@@ -23,19 +23,27 @@ async function run({
   proxies,
   foreignSockets,
   testLayers,
-  needsCopy,
+  ownFolders,
   gatewaySockets,
   caveats,
 }: Extract<DriverRequest, { type: 'run' }>): Promise<Ending | undefined> {
   try {
     for (const text of caveats) journal.caveat(text);
-    const test = await loadTest(needsCopy ? { ...origin, file: moveToCopy(origin.file) } : origin);
+    const test = await loadTest(ownFolders ? { ...origin, file: moveToCopy(origin.file) } : origin);
     forgetForeignStores(process.env);
     const isIsolated = foreignSockets !== undefined;
     if (isIsolated) await hideSockets(foreignSockets);
     const onFailure = (error: unknown): void => void end({ type: 'failed', message: messageOf(error) });
     journal.onFailure = onFailure;
-    cluster = new LiveCluster(test, plan, { proxies, gatewaySockets, isIsolated, testLayers, journal, onFailure });
+    cluster = new LiveCluster(test, plan, {
+      proxies,
+      gatewaySockets,
+      isIsolated,
+      testLayers,
+      ownFolders,
+      journal,
+      onFailure,
+    });
     await cluster.start();
     return await runLivePhases(test, plan, cluster, journal);
   } catch (error) {

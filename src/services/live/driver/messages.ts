@@ -3,6 +3,7 @@ import type { Ending } from '../../../definition/run.ts';
 import type { Operation } from '../../../history/operation.generated.ts';
 import type { OutputLine } from '../../../history/text/output-lines.ts';
 import type { TestOrigin } from '../../definition/tests/test.ts';
+import type { Variables } from '../../support/node-environment.ts';
 
 /** A message to the driver. */
 export type DriverRequest =
@@ -15,8 +16,8 @@ export type DriverRequest =
       readonly foreignSockets: readonly string[] | undefined;
       /** The layers of the overlay on the test file's folder; none if the driver has no namespaces. */
       readonly testLayers: readonly string[];
-      /** Whether the driver must work in a copy of the project. */
-      readonly needsCopy: boolean;
+      /** Set if the driver must work in a copy of the project: the variables that lead nodes to writable folders. */
+      readonly ownFolders: Variables | undefined;
       readonly gatewaySockets: Readonly<Record<string, string>>;
       readonly caveats: readonly string[];
     }

@@ -20,6 +20,7 @@ import {
 } from '../../runs/migration-rules.ts';
 import { fingerprintOf, statusOf, TracedEntry } from '../../runs/traced-cache.ts';
 import { type Image, readImage, writeImage } from '../../support/folder-image.ts';
+import { inheritedEnvironment } from '../../support/node-environment.ts';
 import { trustFor } from '../aliases.ts';
 import type { Disks } from '../driver/disks.ts';
 import type { RunningHost } from '../driver/host.ts';
@@ -35,10 +36,6 @@ import { MigrationTrace } from './trace.ts';
 const MAX_AGE_MILLIS = 3_600_000;
 /** Matches the ports and loopback addresses that are assigned afresh for each run with proxies. */
 const CHOSEN_ADDRESS = /\b(?:\d{5}|127\.(?!0\.)\d+\.\d+\.\d+)\b/g;
-
-/** Variables that differ between shells or runs, but don't configure the application. */
-const INCIDENTAL =
-  /^(?:_|OLDPWD|PWD|SHLVL|WINDOWID|COLUMNS|LINES|npm_lifecycle_\w+|(?:CAPCHECK|TERM|TMUX|SSH|VSCODE|VITEST|XDG_SESSION)(?:_\w+)?)$/;
 
 /** The parts of a cluster that migrations use. */
 interface Hosts {
@@ -302,15 +299,7 @@ function keyOf(test: Test, role: string, context: StartContext): string {
       keptData.fingerprint(context.directory),
     ]);
   }
-  const inherited = Object.keys(process.env)
-    .filter((name) => !INCIDENTAL.test(name) && !(name in trustFor(test)))
-    .sort();
-  return JSON.stringify([
-    role,
-    commands,
-    inherited.map((name) => [name, process.env[name]]),
-    describeFiles(context.host.data),
-  ]);
+  return JSON.stringify([role, commands, inheritedEnvironment(), describeFiles(context.host.data)]);
 }
 
 /** The names and contents of all files in a folder, as text that can be searched. */

@@ -170,7 +170,7 @@ export class ProxyNetwork implements LiveNetwork {
       if (this.#isExposed && command.cwd !== 'data' && command.argv[0] !== process.execPath)
         refuseExposure(findStoreInEnvFiles(workingFolder(command.cwd, dirname(this.#options.test.file)), command.env));
       const { argv, env } = this.#translate(member, command);
-      const options = env['NODE_OPTIONS'] ?? (command.inheritsEnv && process.env['NODE_OPTIONS']) ?? '';
+      const options = env['NODE_OPTIONS'] ?? '';
       const NODE_OPTIONS = `--require ${JSON.stringify(this.#preload)} ${options}`.trim();
       return { ...command, argv, env: { ...member.guards, ...env, NODE_OPTIONS, [HOST_FILES]: member.files.path } };
     });

@@ -3,6 +3,7 @@ import { EventEmitter } from 'node:events';
 import { buffer } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { MachineSettings } from '../../definition/tests/test-definition.ts';
+import { INHERITED_VARIABLES, LOCALE } from '../../support/node-environment.ts';
 import { onEachLine, quoteForShell } from '../../support/processes.ts';
 import type { Helper, LiveMachine, ServerProcess, SpawnRequest } from '../driver/machine.ts';
 import { AgentConnection } from './connection.ts';
@@ -12,6 +13,8 @@ const POLL_MILLIS = 1_000;
 const HEARTBEATS = 'while kill -0 $PPID && echo capcheck-heartbeat; do sleep 1; done';
 /** A connection can drop without notice. After this much silence, the machine cleans up and the run fails. */
 const SILENCE_SECONDS = 15;
+/** Shell words that pass on the machine's own values of these variables, if it has any. */
+const INHERITED = [...INHERITED_VARIABLES, 'PATH'].map((name) => `\${${name}+"${name}=$${name}"}`).join(' ');
 const STATUS = /^capcheck-status (\d+)$/;
 
 /**
@@ -100,8 +103,10 @@ export class RemoteMachine implements LiveMachine {
 
   spawn({ argv, env, cwd }: SpawnRequest): ServerProcess {
     const file = `${this.#disk}/server${++this.#serverCount}`;
-    const variables = Object.entries(env).flatMap(([name, value]) => (value === undefined ? [] : `${name}=${value}`));
-    const script = `cd ${quoteForShell(cwd)} && exec env ${quoteForShell(...variables, ...argv)}`;
+    const variables = Object.entries({ ...LOCALE, ...env }).flatMap(([name, value]) =>
+      value === undefined ? [] : `${name}=${value}`,
+    );
+    const script = `cd ${quoteForShell(cwd)} && exec env -i ${INHERITED} ${quoteForShell(...variables, ...argv)}`;
     const connection = this.#connect(['supervise', file, this.name], script);
     const { child, stdout, ready, closed } = connection;
     this.#serversStarted = Promise.all([

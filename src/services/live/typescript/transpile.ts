@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { cached, cacheEntry } from '../../support/disk-cache.ts';
+import { cached, cacheEntry } from '../../../support/disk-cache.ts';
 import { isModuleFile } from '../../support/modules/project.ts';
 import { COMPILER_CODE, type Transpiled, transpilationOf } from '../../support/modules/project-compiler.ts';
 

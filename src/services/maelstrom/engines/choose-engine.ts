@@ -63,7 +63,7 @@ function buildGo(source: string, forced: EngineName | undefined): string {
  * Node host. Other programs use the supervisor if it is available, and run in real time otherwise. Builds the package or the supervisor if necessary.
  * @throws ProgramFailure if the program is missing or cannot be run, or if the forced engine cannot run it
  */
-export function chooseEngine({ path: named, args }: ProgramSpec, forced?: EngineName): EngineChoice {
+export function chooseEngine({ path: named, args, env = {} }: ProgramSpec, forced?: EngineName): EngineChoice {
   const stats = attempt(() => statSync(named));
   const isGo = stats !== undefined && (stats.isDirectory() || extname(named) === '.go');
   const path = isGo ? buildGo(named, forced) : named;
@@ -72,17 +72,17 @@ export function chooseEngine({ path: named, args }: ProgramSpec, forced?: Engine
   if (extname(path) === '.wasm') {
     if ((forced ?? 'wasi') !== 'wasi')
       throw new ProgramFailure(`only the wasi engine runs a .wasm file such as ${path}.`);
-    return { engine: openWasiEngine({ path, args }), hash, reason: undefined };
+    return { engine: openWasiEngine({ path, args, env }), hash, reason: undefined };
   }
   if (forced === 'wasi')
     throw new ProgramFailure(`the wasi engine runs only Go packages and .wasm files, and ${path} is neither.`);
 
-  const command = resolveCommand({ path, args }, content);
+  const command = { ...resolveCommand({ path, args }, content), env };
   const script = scriptOf(command, { path, args });
   if (forced === 'node' && script === undefined)
     throw new ProgramFailure(`the node engine runs only JavaScript and TypeScript files, without options for Node.`);
   if (script === undefined || (forced ?? 'node') !== 'node') return { ...openNative(command, forced), hash };
-  const hosted = { engine: openNodeEngine(script), hash, reason: undefined };
+  const hosted = { engine: openNodeEngine({ ...script, env }), hash, reason: undefined };
   return forced === 'node' ? hosted : { ...hosted, fallback: memoized(() => openNative(command, undefined)) };
 }
 
@@ -110,10 +110,11 @@ function openNative(command: ProgramSpec, forced: EngineName | undefined): Pick<
  * @param directory the base of relative paths
  * @throws ModuleError if the program does not exist, or cannot run under the engine
  */
-export function openProgram({ path, args }: ProgramSpec, directory: string, engine?: EngineName): EngineChoice {
+export function openProgram(program: ProgramSpec, directory: string, engine?: EngineName): EngineChoice {
+  const { path, args } = program;
   const absolute = (arg: string): string => (isFile(resolve(directory, arg)) ? resolve(directory, arg) : arg);
   try {
-    const choice = chooseEngine({ path: locate(path, directory), args: args.map(absolute) }, engine);
+    const choice = chooseEngine({ ...program, path: locate(path, directory), args: args.map(absolute) }, engine);
     return { ...choice, hash: choice.hash.slice(0, HASH_LENGTH) };
   } catch (error) {
     if (error instanceof ProgramFailure) throw new ModuleError(`${error.message}\n${error.stderr}`.trimEnd());

@@ -11,24 +11,14 @@ import {
 import { SupervisorError } from '../../hosts/linux/channel.ts';
 import type { SessionReport, SupervisorMessage } from '../../hosts/linux/messages.ts';
 import { type Launch, SupervisorSession } from '../../hosts/linux/session.ts';
+import { inheritedEnvironment, type Variables } from '../../support/node-environment.ts';
 import type { ConfinedProgram } from './confine-program.ts';
 
-/**
- * Variables that describe the terminal or launcher. The environment affects a program's memory addresses, and so its
- * hash table order. These are removed so that a replay from another shell behaves the same.
- */
-const VOLATILE_VARIABLES =
-  /^(_|PWD|OLDPWD|INIT_CWD|SHLVL|COLUMNS|LINES|COLOR|EDITOR|NODE|DISPLAY|WINDOWID|STY|LANGUAGE|(LC_|npm_|SSH_|TERM|TMUX|VSCODE_|XDG_SESSION_|DBUS_|GITHUB_|RUNNER_|VITEST|CAPCHECK_).*)$/;
-
-function programEnvironment(folder: string): Launch['env'] {
+function programEnvironment(folder: string, env: Variables = {}): Launch['env'] {
   // Files left by one run would affect the next. For example, Java creates a file in /tmp named after its pid.
-  const isolation = {
-    TMPDIR: folder,
-    PYTHONDONTWRITEBYTECODE: '1',
-    JAVA_TOOL_OPTIONS: `-XX:-UsePerfData ${process.env['JAVA_TOOL_OPTIONS'] ?? ''}`.trim(),
-  };
-  const variables = Object.entries({ ...process.env, ...isolation, LANG: 'C.UTF-8', TZ: 'UTC' });
-  return { ...Object.fromEntries(variables.filter(([name]) => !VOLATILE_VARIABLES.test(name))), CAPCHECK_DATA: folder };
+  const isolation = { TMPDIR: folder, PYTHONDONTWRITEBYTECODE: '1' };
+  const JAVA_TOOL_OPTIONS = `-XX:-UsePerfData ${env['JAVA_TOOL_OPTIONS'] ?? ''}`.trim();
+  return { ...inheritedEnvironment(), ...isolation, CAPCHECK_DATA: folder, ...env, JAVA_TOOL_OPTIONS };
 }
 
 function signalName(number: number): string {
@@ -118,8 +108,8 @@ class ProcessWithDisk extends SupervisedProcess {
   }
 }
 
-function launchIn(folder: string, { path, args }: ProgramSpec): Launch {
-  return { argv: [path, ...args], cwd: folder, env: programEnvironment(folder) };
+function launchIn(folder: string, { path, args, env }: ProgramSpec): Launch {
+  return { argv: [path, ...args], cwd: folder, env: programEnvironment(folder, env) };
 }
 
 /** Runs an executable and its child processes on an isolated host with a simulated disk. Call `whyNoHosts` first. */

@@ -3,6 +3,7 @@ import { realpathSync, statSync } from 'node:fs';
 import { basename, dirname, join, normalize, relative, resolve } from 'node:path';
 import { cacheFolder } from '../../../support/build-cache.ts';
 import { labelOfFile, LOADED_FILE } from '../../../support/content-label.ts';
+import { cached, cacheEntryAt, hashOf } from '../../../support/disk-cache.ts';
 import { findProgram } from '../../../support/find-program.ts';
 import { isReadableFile } from '../../../support/probe-file.ts';
 import { MICROS_PER_SECOND } from '../../../support/units.ts';
@@ -13,9 +14,8 @@ import { allHosts, type Test } from '../../definition/tests/test.ts';
 import { SupervisorError } from '../../hosts/linux/channel.ts';
 import type { Launch } from '../../hosts/linux/session.ts';
 import { cachedByFiles } from '../../runs/traced-cache.ts';
-import { cached, cacheEntryAt, hashOf } from '../../support/disk-cache.ts';
 import { interpreterOf } from '../../support/machine.ts';
-import { inheritedEnvironment } from './launches.ts';
+import { inheritedEnvironment } from '../../support/node-environment.ts';
 import { openHost } from './open-host.ts';
 
 /** Programs known to support `--version`. Other programs might ignore the flag and start running. */

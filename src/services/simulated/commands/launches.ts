@@ -1,4 +1,4 @@
-import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
+import { readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { basename, delimiter, dirname, join, resolve } from 'node:path';
 import { findProgram, SEARCH_PATH } from '../../../support/find-program.ts';
 import { memoized } from '../../../support/memoized.ts';
@@ -7,32 +7,11 @@ import { workingFolder } from '../../definition/nodes/working-folder.ts';
 import { ServiceError } from '../../definition/tests/service-error.ts';
 import { HOST_FOLDER, type Launch } from '../../hosts/linux/session.ts';
 import { interpreterOf } from '../../support/machine.ts';
-
-/** The variables that locate a runtime and its libraries. */
-const INHERITED =
-  /^(HOME|LD_LIBRARY_PATH|PYTHON(PATH|HOME)|PYENV_(ROOT|VERSION)|VIRTUAL_ENV|CONDA_PREFIX|JAVA_HOME|CLASSPATH|GEM_(HOME|PATH)|DOTNET_ROOT)$/;
+import { inheritedEnvironment, LOCALE, stablePath } from '../../support/node-environment.ts';
 
 /** A folder with a link to each of a store's programs. */
 const LINKS = `${HOST_FOLDER}/bin`;
 const SYSTEM_FOLDERS = ['/usr/bin', '/bin', '/usr/sbin', '/sbin'];
-const LOCALE = { LANG: 'C.UTF-8', TZ: 'UTC' };
-
-/** The PATH without the folders that `npx` and `npm run` add. */
-function stablePath(): string {
-  const folders = SEARCH_PATH.split(delimiter).filter((one) => !one.includes('node_modules') && existsSync(one));
-  return [...new Set(folders)].join(delimiter);
-}
-
-/**
- * The few variables that programs inherit. The environment affects a program's memory addresses and system calls, so
- * inheriting more would make replays differ between shells.
- */
-export function inheritedEnvironment(): Launch['env'] {
-  const inherited = Object.entries(process.env)
-    .filter(([name]) => INHERITED.test(name))
-    .sort(([a], [b]) => (a < b ? -1 : 1));
-  return { ...Object.fromEntries(inherited), PATH: stablePath(), ...LOCALE };
-}
 
 /**
  * The processes of a host's commands.

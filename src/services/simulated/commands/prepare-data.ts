@@ -11,8 +11,9 @@ import { NotSimulatedError, ServiceError } from '../../definition/tests/service-
 import { hostsOf, type Test } from '../../definition/tests/test.ts';
 import { HOST_FOLDER, type StepListener, type SupervisorSession } from '../../hosts/linux/session.ts';
 import { type Image, readImage } from '../../support/folder-image.ts';
+import { inheritedEnvironment } from '../../support/node-environment.ts';
 import { SERVICE_PROGRAMS } from '../../support/programs.ts';
-import { inheritedEnvironment, storePreparation } from './launches.ts';
+import { storePreparation } from './launches.ts';
 import { openHost, withAdvice } from './open-host.ts';
 import { describeHost } from './role-context.ts';
 

@@ -2,8 +2,8 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, realpathSync, statSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
 import { optionalCacheFolder } from '../../../support/build-cache.ts';
+import { cached, cacheEntryAt } from '../../../support/disk-cache.ts';
 import { findProgram, SEARCH_PATH, versionedPrograms } from '../../../support/find-program.ts';
-import { cached, cacheEntryAt } from '../../support/disk-cache.ts';
 import { readImage, writeImage } from '../../support/folder-image.ts';
 import { spawnAsNobody } from '../../support/machine.ts';
 

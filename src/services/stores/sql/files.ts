@@ -1,8 +1,8 @@
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import { gunzipSync } from 'node:zlib';
+import { hashOf } from '../../../support/disk-cache.ts';
 import { ServiceError } from '../../definition/tests/service-error.ts';
-import { hashOf } from '../../support/disk-cache.ts';
 
 export interface SqlFile {
   readonly path: string;

@@ -4,8 +4,8 @@ import { createRequire, SourceMap, type SourceMapPayload } from 'node:module';
 import { dirname, join } from 'node:path';
 import type * as TypeScript from 'typescript';
 import type * as Acorn from 'acorn';
+import { hashOf } from '../../../support/disk-cache.ts';
 import { memoized } from '../../../support/memoized.ts';
-import { hashOf } from '../disk-cache.ts';
 import { isInstalled, isModuleFile, isTypeScript, nearestFile, type Tsconfig, tsconfigOf } from './project.ts';
 import { resolveAsTypeScript } from './resolve.ts';
 

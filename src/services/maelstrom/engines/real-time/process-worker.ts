@@ -3,7 +3,7 @@
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { parentPort } from 'node:worker_threads';
 import { attempt } from '../../../../support/attempt.ts';
-import { forgetForeignStores } from '../../../support/store-variables.ts';
+import { inheritedEnvironment } from '../../../support/node-environment.ts';
 import { Phase, type ProcessEvent, type StartRequest, type WorkerCommand } from './messages.ts';
 
 const HAS_PROCESS_GROUPS = process.platform !== 'win32';
@@ -46,8 +46,7 @@ function start({ program, folder, port, phase }: StartRequest): void {
   const [file, ...args] = [...(program.prefix ?? []), ...GATE, program.path, ...program.args];
   let child;
   try {
-    const env = { ...process.env, CAPCHECK_DATA: folder };
-    forgetForeignStores(env);
+    const env = { ...inheritedEnvironment(), ...program.env, CAPCHECK_DATA: folder };
     child = spawn(file!, args, { cwd: folder, env, detached: HAS_PROCESS_GROUPS, windowsHide: true });
   } catch (error) {
     return fail(error);

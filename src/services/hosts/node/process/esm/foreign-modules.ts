@@ -3,7 +3,7 @@ import { createRequire } from 'node:module';
 import { isAbsolute } from 'node:path';
 import type * as Lexer from 'cjs-module-lexer';
 import { attempt } from '../../../../../support/attempt.ts';
-import { cached, cacheEntry } from '../../../../support/disk-cache.ts';
+import { cached, cacheEntry } from '../../../../../support/disk-cache.ts';
 import { resolveModule } from '../../../../support/modules/resolve.ts';
 import { readSource, translatorVersion } from '../compile.ts';
 import { type ExportBinding, ModuleRecord } from './module-record.ts';

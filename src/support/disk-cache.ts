@@ -2,10 +2,11 @@ import { createHash, randomUUID } from 'node:crypto';
 import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { deserialize, serialize } from 'node:v8';
-import { attempt } from '../../support/attempt.ts';
-import { optionalCacheFolder } from '../../support/build-cache.ts';
-import { memoized } from '../../support/memoized.ts';
-import { CODE_ROOT } from '../../support/package-files.ts';
+import { crc32 } from 'node:zlib';
+import { attempt } from './attempt.ts';
+import { optionalCacheFolder } from './build-cache.ts';
+import { memoized } from './memoized.ts';
+import { CODE_ROOT } from './package-files.ts';
 
 export interface CacheEntry {
   /** The bytes that were written for equal inputs, if any. */
@@ -34,13 +35,16 @@ export function cacheEntry(file: string, kind: string, inputs: readonly string[]
   return cacheEntryAt(join(folder, hashOf([file, kind, CODE_ROOT.href, process.version])), inputs);
 }
 
-/** An entry in the given file. */
+/** An entry in the given file. It has a checksum, since V8 crashes on damaged code. */
 export function cacheEntryAt(path: string, inputs: readonly string[]): CacheEntry {
-  const key = Buffer.from(hashOf(inputs));
+  const key = hashOf(inputs);
+  const headerOf = (bytes: Uint8Array): Buffer => Buffer.from(key + crc32(bytes).toString(16).padStart(8, '0'));
+  const { length } = headerOf(Buffer.alloc(0));
   return {
     read() {
-      const bytes = attempt(() => readFileSync(path));
-      return bytes?.subarray(0, key.length).equals(key) ? bytes.subarray(key.length) : undefined;
+      const file = attempt(() => readFileSync(path)) ?? Buffer.alloc(0);
+      const bytes = file.subarray(length);
+      return headerOf(bytes).equals(file.subarray(0, length)) ? bytes : undefined;
     },
     write(bytes) {
       // Other threads and processes may write the same entry.
@@ -48,7 +52,7 @@ export function cacheEntryAt(path: string, inputs: readonly string[]): CacheEntr
       // Without the entry, the next start is only slower.
       attempt(() => {
         mkdirSync(dirname(path), { recursive: true });
-        writeFileSync(partial, Buffer.concat([key, bytes]));
+        writeFileSync(partial, Buffer.concat([headerOf(bytes), bytes]));
         renameSync(partial, path);
       });
       attempt(() => rmSync(partial, { force: true }));

@@ -1,8 +1,8 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseEnv } from 'node:util';
-import { attempt } from '../../support/attempt.ts';
-import { isReadableFile } from '../../support/probe-file.ts';
+import { attempt } from './attempt.ts';
+import { isReadableFile } from './probe-file.ts';
 
 const ENV_FILE = /^\.env(?!.*\.(example|sample|template|dist)$)(\.|$)/;
 

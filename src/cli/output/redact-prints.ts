@@ -1,0 +1,61 @@
+// Redacts what the user's own code prints in this process and in its worker threads, whose output passes through here.
+import type { Catalog } from '../../definition/catalog.ts';
+import { knownSecrets } from '../../definition/secrets/known-secrets.ts';
+import { Redactor } from '../../definition/secrets/redactor.ts';
+import type { Secrets } from '../../definition/secrets/secrets.ts';
+
+type Callback = (error?: Error | null) => void;
+
+/** Undefined until the first print or test file, since most commands have neither. */
+let redactor: Redactor | false | undefined;
+/** The prints of a file that is still loading. Only then are the secrets that it lists known. */
+let held: (() => void)[] | undefined;
+
+/** Call it after `processTerminal`, whose own text is already redacted, and so bypasses this. */
+export function redactPrints(): void {
+  for (const stream of [process.stdout, process.stderr]) {
+    const write = stream.write.bind(stream);
+    stream.write = (
+      chunk: string | Uint8Array,
+      ...rest: readonly (BufferEncoding | Callback | undefined)[]
+    ): boolean => {
+      const done = rest.find((one) => typeof one === 'function');
+      const text = Buffer.from(chunk).toString();
+      if (held === undefined) return write(redact(text), done);
+      held.push(() => write(redact(text)));
+      if (done !== undefined) process.nextTick(done);
+      return true;
+    };
+  }
+  process.on('exit', release);
+}
+
+/** Loads the user's files, and then prints what they have printed. */
+export async function holdingPrints(load: () => Promise<Catalog>): Promise<Catalog> {
+  held ??= [];
+  try {
+    const catalog = await load();
+    const all = catalog.defaults.flatMap(({ secrets = {} }) => (secrets === false ? [] : [secrets]));
+    redactor = all.length > 0 && new Redactor(all.reduce(merge));
+    return catalog;
+  } finally {
+    release();
+  }
+}
+
+function merge(a: Secrets, b: Secrets): Secrets {
+  return { ...a, names: [...(a.names ?? []), ...(b.names ?? [])], values: [...(a.values ?? []), ...(b.values ?? [])] };
+}
+
+function release(): void {
+  const prints = held ?? [];
+  held = undefined;
+  for (const print of prints) print();
+}
+
+function redact(text: string): string {
+  redactor ??= new Redactor(knownSecrets());
+  // The redactor writes JSON anew, without the end of its line.
+  const line = text.trimEnd();
+  return redactor === false ? text : redactor.learn(line).redact(line) + text.slice(line.length);
+}
