@@ -49,6 +49,17 @@ interface EventListener {
   reachable?(mark: string): void;
 }
 
+/** The listener of an atomicity test, which restores the servers' data many times in one run. */
+export function inTrials(refuse: (problem: string) => void): EventListener {
+  return {
+    elected: () => undefined,
+    assertAgreed: () =>
+      refuse(
+        'uses assertAgreed or capcheck:agreed, which an atomicity test cannot check, since each trial starts again from the same data. Check agreement with another workload, and leave the report out here, for example by a variable in "env".',
+      ),
+  };
+}
+
 /** Reads the output of one process. A line that the process does not finish has no effect. */
 export class PrintedEvents {
   /** The latest state that the process has printed. */

@@ -5,7 +5,7 @@ import type { Run } from '../../definition/run.ts';
 import { canRerun, capabilitiesOf } from '../../definition/systems/look-up.ts';
 import { countOf, partOf } from '../../history/text/plain-text.ts';
 import { writeHistory } from '../../history/write.ts';
-import { caseCommand } from '../../report/command-line.ts';
+import { caseCommand, commandLine } from '../../report/command-line.ts';
 import { describeDeadServers } from '../../report/html/faults.ts';
 import { type FailureCase, isPrice, isViolated } from '../../report/html/report-view.ts';
 import { writeReportPage } from '../../report/html/write-report.ts';
@@ -25,6 +25,7 @@ import type { CheckedRun } from '../../search/plans/check-run.ts';
 import { findAnomaly, type Signature } from '../../search/shrink/signature.ts';
 import { UsageError } from '../../support/errors.ts';
 import { prepareDirectory } from '../../support/prepare-directory.ts';
+import { quoted } from '../../support/shell-words.ts';
 import { makeFolderFor, writeAtomically } from '../../support/write-atomically.ts';
 import { REPLAYS_FOLDER } from '../folders.ts';
 import { keepingViolation } from '../keep-violation.ts';
@@ -107,14 +108,20 @@ interface Rechecked extends Signature, Omit<Recheck, 'failing'> {
   readonly caseFile?: string;
 }
 
-function describeRecheck({ guarantee, verdict, runs, passed }: Rechecked): string {
+function describeRecheck({ system, plan }: Subject, rechecked: Rechecked): string {
+  const { guarantee, verdict, runs, passed, missed, whyUntested } = rechecked;
   if (verdict === 'violated')
-    return `still fails: the case passed only by its timing, and run ${runs} with other timings failed again.`;
+    return `still fails: the case passed only by its timing, and run ${runs + missed} with other timings failed again.`;
+  const variant = plan.variant === null ? [] : ['--variant', quoted(plan.variant)];
+  const search = commandLine(system, ['run', quoted(system.name), ...variant]);
+  const advice = `To see whether the bug is fixed, search again: ${search}`;
+  if (whyUntested !== undefined) return `not tested: the case did not happen, since ${whyUntested}.\n${advice}`;
   const gone = `gone in ${passed} of ${countOf(runs, 'run')} with other timings`;
-  if (verdict === 'unknown' && passed === runs)
-    return `${gone}, but they lacked the recorded faults. Search again with \`capcheck run\` to see whether it is fixed.`;
+  if (verdict === 'unknown' && passed === runs) return `${gone}, but they lacked the recorded faults.\n${advice}`;
   if (verdict === 'unknown') return `${gone}; the others ended in an error, or had no verdict on ${guarantee}.`;
-  return `${gone}: ${verdict === 'holds' ? `${guarantee} holds` : `none violated ${guarantee}, but none tested it either`}.`;
+  const outcome = verdict === 'holds' ? `${guarantee} holds` : `none violated ${guarantee}, but none tested it either`;
+  const others = `\nIn ${countOf(missed, 'further run')}, an event that the case waits for did not occur.`;
+  return `${gone}: ${outcome}.${missed > 0 ? others : ''}`;
 }
 
 async function report(
@@ -166,7 +173,7 @@ async function report(
         ]
       : notesOf(rechecked === undefined ? score : { ...scoreRuns(replayed.runs), verdict });
     const lines = [
-      ...(rechecked === undefined ? [] : [describeRecheck(rechecked)]),
+      ...(rechecked === undefined ? [] : [describeRecheck(subject, rechecked)]),
       isViolated(shown.result) ? describeFailure(failure, system) : describeVerdict(failure, { ...score, verdict }),
       ...(isOnlyPrice && isViolated(shown.result) ? ['  This is no failure: the system gives it up on purpose.'] : []),
       ...(options.verbose === true ? ['', formatScore('all verdicts:', score, system)] : notes),

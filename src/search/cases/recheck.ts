@@ -8,6 +8,7 @@ import { capabilitiesOf, costOf } from '../../definition/systems/look-up.ts';
 import type { System } from '../../definition/systems/system.ts';
 import { observedFaultsIn } from '../../history/observed-faults.ts';
 import { asOccurred } from '../../nemesis/fault-model.ts';
+import { isCallFault } from '../../nemesis/faults/catalogue.ts';
 import { whyInvalid } from '../../nemesis/invalid-faults.ts';
 import { KeyedRandom, purposeOf } from '../../simulation/keyed-random.ts';
 import { UnknownNameError } from '../../support/unknown-name-error.ts';
@@ -27,9 +28,14 @@ const STRETCH = { min: 50, max: 200 };
 export interface Recheck {
   /** `violated` if a run failed, `unknown` if some could not be judged, and `vacuous` if none tested the guarantee. */
   readonly verdict: VerdictKind;
+  /** The number of runs in which the case happened. */
   readonly runs: number;
   /** The number of runs that were judged, and had no violation. */
   readonly passed: number;
+  /** The number of further runs, which prove nothing because a fault or an operation waited for its event in vain. */
+  readonly missed: number;
+  /** Set if that was so in every run of the case's own plan: what the first one lacked. */
+  readonly whyUntested?: string;
   /** The plan of the last run, if that failed. */
   readonly failing?: Plan;
 }
@@ -38,21 +44,37 @@ export interface Recheck {
 export async function recheck(system: System, recorded: CaseFile, guarantee: string): Promise<Recheck> {
   const budget = BUDGETS[costOf(system)];
   const verdicts: VerdictKind[] = [];
+  const misses: string[] = [];
   const count = (verdict: VerdictKind): Recheck => {
     const passed = verdicts.filter((one) => one === 'holds' || one === 'vacuous').length;
-    return { verdict, runs: verdicts.length, passed };
+    return { verdict, runs: verdicts.length, passed, missed: misses.length };
   };
+  let hasHappened = false;
   for (const plan of plansOf(system, recorded))
     for (let runs = 0, events = 0; runs < (events < MAX_EVENTS ? budget.max : budget.min); runs++) {
       const other = runs === 0 ? plan : retimed(system, plan, runs);
       const run = await execute(system, other).catch(() => undefined);
-      verdicts.push(run === undefined ? 'unknown' : judge(system, plan, run, guarantee));
-      if (verdicts.at(-1) === 'violated') return { ...count('violated'), failing: run!.plan };
       events += run?.events ?? MAX_EVENTS;
+      const verdict = run === undefined ? 'unknown' : judge(system, plan, run, guarantee);
+      const miss = run === undefined || verdict === 'violated' ? undefined : whyNotHappened(other, run);
+      if (miss === undefined) verdicts.push(verdict);
+      else misses.push(miss);
+      if (verdict === 'violated') return { ...count(verdict), failing: run!.plan };
+      hasHappened ||= plan === recorded.plan && miss === undefined;
     }
+  if (!hasHappened) return { ...count('vacuous'), whyUntested: misses[0]! };
   // Stand-ins for the recorded faults can show the bug, but not that it is gone.
   if (recorded.migrated !== undefined) return count('unknown');
   return count((['unknown', 'holds'] as const).find((kind) => verdicts.includes(kind)) ?? 'vacuous');
+}
+
+/** Names an event or a call that the plan waited for in vain. */
+function whyNotHappened({ faults }: Plan, { history, whyUntested }: Run): string | undefined {
+  const begun = new Set(observedFaultsIn(history).map(({ fault }) => fault));
+  const [call] = faults.flatMap((fault) =>
+    isCallFault(fault.kind) && 'message' in fault && !begun.has(fault.id) ? [fault.message] : [],
+  );
+  return whyUntested ?? (typeof call === 'string' ? `the plan waits for a call that was not made: ${call}` : undefined);
 }
 
 function judge(system: System, original: Plan, run: Run, guarantee: string): VerdictKind {

@@ -28,8 +28,8 @@ export const NODE_LIMITS: Readonly<Record<string, Limit>> = {
     difference: 'the process stays idle, whereas real Node would exit',
   },
   'node-options': {
-    feature: 'the variable NODE_OPTIONS',
-    difference: 'it has no effect, so preloaded modules are missing',
+    feature: 'a flag other than --require or --import in NODE_OPTIONS',
+    difference: 'it has no effect',
   },
   'node-measurements': {
     feature: 'measurements of memory, CPU or performance',
@@ -189,10 +189,6 @@ const NETWORK_LIMITS: Readonly<Record<string, Limit>> = {
 };
 
 const STORE_LIMITS: Readonly<Record<string, Limit>> = {
-  'agreement-in-trials': {
-    feature: 'capcheck:agreed in an atomicity test',
-    difference: 'it is not checked, since each trial starts again from the same data',
-  },
   'postgres-statements': {
     feature: 'PostgreSQL',
     difference:

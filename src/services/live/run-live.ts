@@ -29,12 +29,14 @@ import { makeTemporaryFolder } from '../support/temporary-folder.ts';
 import { planOverlays } from '../support/user-files.ts';
 import { certifyAliases } from './aliases.ts';
 import { usesProxies } from './doctor.ts';
+import { parentFolder } from './driver/disks.ts';
 import { type DriverReport, type DriverRequest, monotonicNanos, type StampedLine } from './driver/messages.ts';
 import { withClientView } from './fault-effects.ts';
 import { listStoreSockets } from './foreign-stores.ts';
 
 /** How long the driver gets to stop or exit on request. A client may be blocking it. */
 const GRACE_MILLIS = 5_000;
+const OWN_FOLDER_BYTES = '/capcheck-XXXXXX'.length;
 
 /**
  * Runs a plan against real processes, and cleans them all up even if this process is killed.
@@ -64,7 +66,7 @@ export async function runLive(test: ServiceTest, plan: Plan, options: RunContext
   const testLayers = overlays?.layers ?? [];
   // Remote servers get copies on their machines, and the connections to them need the user's real files.
   const needsCopy = overlays === undefined && test.live.machines === undefined;
-  const restriction = needsCopy ? restrictWrites(makeTemporaryFolder('capcheck-'), kept) : undefined;
+  const restriction = needsCopy ? restrictWrites(makeTemporaryFolder('capcheck-', parentFolder(OWN_FOLDER_BYTES)), kept) : undefined;
   const confinement = restriction?.prefix ?? [...(prefix ?? []), ...inOverlays];
   const driver = startDriver(confinement, hasNamespaces, {
     ...trust,

@@ -10,6 +10,7 @@ import { Transcript } from '../definition/calls/transcript.ts';
 import { describeLimit } from '../definition/limits.ts';
 import type { BootedStore, Machine, PreparedNode } from '../definition/nodes/node-implementation.ts';
 import type { LogWatcher } from '../definition/servers/log-watcher.ts';
+import { PageCache } from '../hosts/files/page-cache.ts';
 import { installPlatform } from '../hosts/node/platform/install.ts';
 import { runsUserCode, saveCompiledModules } from '../hosts/node/process/compile.ts';
 import { assertCanDrain } from '../hosts/node/process/drain.ts';
@@ -206,6 +207,12 @@ export class SimulatedCluster {
       ...notes,
       `${node.name} created ${node.disk.files!.sparedName} before the first operation, and did not sync its folder. The simulation keeps this directory entry, but a real power loss soon after the first start could lose it.`,
     ];
+  }
+
+  /** The real files that some host has changed its copy of. */
+  leftovers(): readonly string[] {
+    const disks = [...this.#chassis.values()].map(({ node }) => node.disk.files);
+    return disks.flatMap((files) => (files instanceof PageCache ? files.leftovers() : []));
   }
 
   /** The names that some host has failed to resolve so far. */

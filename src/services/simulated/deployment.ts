@@ -27,6 +27,7 @@ import { faultLimitsOf } from '../definition/tests/test-faults.ts';
 import type { BootedMachine } from '../hosts/node/process/machine.ts';
 import { describeReadFiles } from '../hosts/node/process/read-files.ts';
 import { secretsOf } from '../runs/with-secrets.ts';
+import { describeLeftovers } from '../support/leftovers.ts';
 import { type ClusterOptions, SimulatedCluster } from './cluster.ts';
 import { prepareSupervised, type SupervisedHosts } from './commands/supervised-role.ts';
 import { RoleOperator } from './role-operator.ts';
@@ -203,6 +204,7 @@ export class Deployment<Test extends ResolvedTest = ServiceTest> {
         (host) => `Nothing connected to "${host}". Check the service's env, and that some operation uses this store.`,
       );
     const caveats = [
+      ...describeLeftovers(cluster.leftovers()),
       ...cluster.describeWrongPorts(),
       ...cluster.unresolvedNames().map(describeUnresolved),
       ...unused,

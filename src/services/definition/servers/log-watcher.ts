@@ -70,19 +70,15 @@ export class LogWatcher {
   readonly #streams = new Map<string, Stream>();
   readonly #matches = new Map<number, { readonly stream: Stream; readonly following: string[] }>();
 
-  /**
-   * @param hasOutput false if the runner can't capture this host's output. Unless the host has log files, it is then
-   *   checked only against patterns that list its role explicitly.
-   */
+  /** @param hasOutput false if the runner can't capture this host's output */
   constructor(test: Logged, host: string, hasOutput: boolean, sink: LogSink) {
     const role = roleOf(test, host);
-    const patterns = logPatternsOf(test).filter(({ roles }) => roles?.includes(role) ?? true);
+    this.#patterns = logPatternsOf(test).filter(({ roles }) => roles?.includes(role) ?? true);
     this.files = test.nodes[role]!.logFiles ?? [];
     this.gaps = new Map(this.files.map((file) => [file, `${host} never wrote ${file} in its data folder`]));
-    this.#patterns = patterns.filter(({ roles }) => hasOutput || roles !== undefined || this.files.length > 0);
     this.#sink = sink;
-    if (!hasOutput && patterns.length > 0)
-      this.gaps.set('stderr', `the output of ${host} is not available in this run`);
+    if (!hasOutput && this.#patterns.length > 0)
+      this.gaps.set('stderr', `the output of ${host} is not available; leave ${role} out of the "roles" of noLogLine`);
   }
 
   /**

@@ -12,6 +12,7 @@ import {
 } from '../../../simulation/disk-files.ts';
 import { hashText, mix } from '../../../simulation/hash.ts';
 import type { Host } from '../../../simulation/host.ts';
+import { isLeftover } from '../../support/leftovers.ts';
 import { damageFile, type DataFile } from './damage.ts';
 import type { ByteRange, ContentChange } from './file-changes.ts';
 import type { Fate } from './rollback.ts';
@@ -80,6 +81,14 @@ export abstract class PageCache implements DiskFiles {
 
   /** The files that damage may hit, in a fixed order. */
   protected abstract dataFiles(): readonly DataFile[];
+
+  /** The paths that the host has changed, of those at which it could see a real file. */
+  protected abstract changedPaths(): readonly string[];
+
+  /** The real files that the host has changed its copy of. */
+  leftovers(): readonly string[] {
+    return this.changedPaths().filter(isLeftover).map((path) => this.#shown(path));
+  }
 
   endSetup(): void {
     if (this.disk.fileSystem === 'posix') for (const { path } of this.#names.named) this.#setupNames.set(path, false);

@@ -85,6 +85,12 @@ export class Volume {
     return this.#storage.disk.read(logOf(path)).length > 0;
   }
 
+  /** The base's paths whose names or contents have changed. */
+  changedPaths(): readonly string[] {
+    const written = [...this.#inodes.keys()].filter((id) => typeof id === 'string').filter((id) => this.wasWritten(id));
+    return [...this.changedNames, ...written];
+  }
+
   create(place: NameInDirectory, as: NewInode): Inode {
     // Skip ids that are still in use: a power loss can keep a file's contents but lose its name.
     do this.#lastId++;

@@ -7,6 +7,9 @@ const isUnderTest = typeof process !== 'undefined' && process.env['CAPCHECK_DATA
 const isUnwatched = isUnderTest && Reflect.get(process, Symbol.for('capcheck.ignoresStates')) === true;
 let hasReported = false;
 
+/** The clients of a test have no data folder, but their assertions count too. */
+const checksAgreement = isUnderTest || (typeof process !== 'undefined' && Symbol.for('capcheck.checksAgreement') in process);
+
 function asData(_key: string, value: unknown): unknown {
   if (value instanceof Map) return Object.fromEntries(value);
   if (value instanceof Set) return [...value];
@@ -45,7 +48,7 @@ export function elected(group: string): void {
  * ```
  */
 export function assertAgreed(log: string, position: number, entry: unknown): void {
-  if (isUnderTest) process.stderr.write(`capcheck:agreed ${log} ${position} ${JSON.stringify(entry, asData)}\n`);
+  if (checksAgreement) process.stderr.write(`capcheck:agreed ${log} ${position} ${JSON.stringify(entry, asData)}\n`);
 }
 
 /**

@@ -24,12 +24,16 @@ export type DiskType = 'folder' | 'tmpfs' | 'ext4';
 /** Unix socket paths are limited to 103 bytes on macOS. This leaves room for the run, host and socket names. */
 const MAX_PARENT_BYTES = 40;
 
-/** The user's temporary folder, or /tmp if that path is too long or inaccessible for stores. */
-function parentFolder(): string {
+/**
+ * The user's temporary folder, or /tmp if that path is too long or inaccessible for stores.
+ *
+ * @param reservedBytes room for a further folder in the path
+ */
+export function parentFolder(reservedBytes = 0): string {
   const folder = resolve(tmpdir());
   const isOpen = (path: string): boolean =>
     (statSync(path).mode & 0o001) !== 0 && (path === '/' || isOpen(dirname(path)));
-  return Buffer.byteLength(folder) <= MAX_PARENT_BYTES && (!canBecomeNobody() || isOpen(folder)) ? folder : '/tmp';
+  return Buffer.byteLength(folder) + reservedBytes <= MAX_PARENT_BYTES && (!canBecomeNobody() || isOpen(folder)) ? folder : '/tmp';
 }
 
 /** Like `chown -R`, which may not be on the PATH. Does not follow symbolic links. */
@@ -88,6 +92,11 @@ export class Disks {
 
   dataOf(host: string): string {
     return join(this.#diskOf(host), 'data');
+  }
+
+  /** The folders that hold each host's own changes to the test file's folder. */
+  get layers(): readonly string[] {
+    return [...this.#hasView].map((host) => join(this.#diskOf(host), 'changes'));
   }
 
   /** Whether a host's writes to the test file's folder go to its own disk. */

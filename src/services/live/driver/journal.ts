@@ -5,7 +5,7 @@ import { effectReader } from '../../../history/effects.ts';
 import type { KindOfFault } from '../../../history/fault-effects.ts';
 import { AGREEMENT, BROKEN_INVARIANT, type Commit, ELECTED, recordCommit } from '../../../history/observations.ts';
 import type { Operation, Process } from '../../../history/operation.generated.ts';
-import { PrintedEvents } from '../../../history/printed-events.ts';
+import { inTrials, PrintedEvents } from '../../../history/printed-events.ts';
 import { type Exit, OutputTail } from '../../../history/text/exit.ts';
 import { LastOutput } from '../../../history/text/last-output.ts';
 import type { OutputLine } from '../../../history/text/output-lines.ts';
@@ -127,7 +127,7 @@ export class DriverJournal {
     const closed = new Promise((resolve) => child.once('close', resolve));
     child.once('exit', () => this.#logs.get(host)?.files.forEach((file) => file.reread()));
     child.stdout.on('data', this.effectsOf(host));
-    const events = this.#eventsOf(host);
+    const events = this.eventsOf(host);
     for (const stream of ['stdout', 'stderr'] as const) {
       child[stream].setEncoding('utf8').on('data', (text: string) => events.read(stream, text));
       child[stream].on('data', (data: Buffer | string) =>
@@ -188,10 +188,10 @@ export class DriverJournal {
     });
   }
 
-  #eventsOf(server: string): PrintedEvents {
+  /** Returns a reader for the output of one process. */
+  eventsOf(server: string): PrintedEvents {
     let hasDisagreed = false;
     const assertAgreed = (log: string, position: number, entry: unknown): void => {
-      if (this.#isAtomic) return this.caveat('capcheck:agreed is not checked in an atomicity test.');
       const nanos = monotonicNanos() - (this.#originNanos ?? Infinity);
       const micros = Math.max(0, Math.floor(nanos / NANOS_PER_MICRO));
       const details = recordCommit(this.#committed, log, position, { entry, server, micros });
@@ -200,9 +200,8 @@ export class DriverJournal {
       this.keep(server, BROKEN_INVARIANT, { invariant: AGREEMENT, details });
     };
     const elected = (group: string): void => this.keep(server, ELECTED, { group });
-    return new PrintedEvents({ elected, assertAgreed }, (problem) =>
-      this.onFailure?.(new Error(`${server} ${problem}`)),
-    );
+    const refuse = (problem: string): void => this.onFailure?.(new Error(`${server} ${problem}`));
+    return new PrintedEvents(this.#isAtomic ? inTrials(refuse) : { elected, assertAgreed }, refuse);
   }
 
   /** Stops recording effects, since effects caused by recovery probes have no operation to explain them. */

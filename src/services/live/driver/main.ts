@@ -3,7 +3,9 @@ import { basename, dirname, join } from 'node:path';
 import { inspect } from 'node:util';
 import type { Ending } from '../../../definition/run.ts';
 import { CLIENTS } from '../../../nemesis/partition-shapes.ts';
+import { memoized } from '../../../support/memoized.ts';
 import { loadTest } from '../../definition/tests/load-test.ts';
+import { describeLeftovers, findLeftovers } from '../../support/leftovers.ts';
 import { copyProject } from '../../support/user-files.ts';
 import { forgetForeignStores } from '../../support/store-variables.ts';
 import { hideSockets } from '../foreign-stores.ts';
@@ -15,6 +17,7 @@ import { runLivePhases } from './phases.ts';
 const send = (report: DriverReport): void => void process.send!(report, () => undefined);
 const journal = new DriverJournal(send);
 let cluster: LiveCluster | undefined;
+let leftovers = (): readonly string[] => [];
 let hasEnded = false;
 
 async function run({
@@ -30,6 +33,7 @@ async function run({
   try {
     for (const text of caveats) journal.caveat(text);
     const test = await loadTest(ownFolders ? { ...origin, file: moveToCopy(origin.file) } : origin);
+    const loadedAtMillis = Date.now();
     forgetForeignStores(process.env);
     const isIsolated = foreignSockets !== undefined;
     if (isIsolated) await hideSockets(foreignSockets);
@@ -45,6 +49,10 @@ async function run({
       onFailure,
     });
     await cluster.start();
+    const [changed = dirname(test.file), real = dirname(origin.file)] = testLayers;
+    // Remote servers change copies on their own machines.
+    if (changed !== real)
+    leftovers = () => [changed, ...cluster!.disks.layers].flatMap((one) => findLeftovers(one, real, loadedAtMillis));
     return await runLivePhases(test, plan, cluster, journal);
   } catch (error) {
     return { type: 'failed', message: messageOf(error) };
@@ -62,6 +70,7 @@ function moveToCopy(file: string): string {
 async function end(ending: Ending | undefined): Promise<void> {
   if (hasEnded) return;
   hasEnded = true;
+  for (const note of describeLeftovers(leftovers())) journal.caveat(note);
   await journal.close();
   await cluster?.stop();
   send({ type: 'ended', ending });
@@ -82,14 +91,20 @@ function messageOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
 
+function onWrite(stream: NodeJS.WriteStream, listener: (text: string) => void): void {
+  stream.write = new Proxy(stream.write, {
+    apply(write, self, args: readonly unknown[]) {
+      listener(Buffer.from(args[0] as Uint8Array).toString());
+      return Reflect.apply(write, self, args) as boolean;
+    },
+  });
+}
+
 // Client functions run in this process.
-const readEffects = journal.effectsOf(CLIENTS);
-process.stdout.write = new Proxy(process.stdout.write, {
-  apply(write, stream, args: readonly unknown[]) {
-    readEffects(Buffer.from(args[0] as Uint8Array).toString());
-    return Reflect.apply(write, stream, args) as boolean;
-  },
-});
+const clientEvents = memoized(() => journal.eventsOf(CLIENTS));
+onWrite(process.stdout, journal.effectsOf(CLIENTS));
+onWrite(process.stderr, (text) => cluster && clientEvents().read('stderr', text));
+Reflect.set(process, Symbol.for('capcheck.checksAgreement'), true);
 
 process.on('message', (request: DriverRequest) => void handle(request));
 for (const event of ['disconnect', 'SIGTERM']) process.on(event, () => process.exit());

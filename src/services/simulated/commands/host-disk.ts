@@ -28,6 +28,8 @@ const MAX_FILES = 3_000;
 const UNNAMED = '(unnamed)';
 
 const NOT_DATA = /\/\.cache\/|\/hsperfdata_|^\/var\/log\//;
+/** The folders that begin empty on each host. */
+const OWN_FOLDERS = /^\/(?:tmp|var\/tmp|run|dev)\//;
 const OWNER_MAY_WRITE = 0o200;
 
 /** A file that the supervisor holds; see `c/disk.c`. */
@@ -89,6 +91,7 @@ export class HostDisk extends PageCache {
   readonly #folders: HostFolders;
   readonly #onWipe: () => void;
   readonly #files = new Map<number, HeldFile>();
+  readonly #changedPaths = new Set<string>();
   #replacedBytes = 0;
 
   constructor(
@@ -105,6 +108,10 @@ export class HostDisk extends PageCache {
     this.#onWipe = onWipe;
   }
 
+  protected changedPaths(): readonly string[] {
+    return [...this.#changedPaths].filter((path) => path.startsWith(`${this.#folders.test}/`) || !OWN_FOLDERS.test(path));
+  }
+
   /** Sends the active faults to the session. */
   beforeStep(): void {
     const { writeListeners, freePages = -1, hasShortWrites } = this.disk;
@@ -117,6 +124,7 @@ export class HostDisk extends PageCache {
   handle(report: SessionReport, reply: (message: SupervisorMessage) => void): boolean {
     const { type, id, values } = report;
     const file = this.#files.get(id)!;
+    if (type === 'write' || type === 'resize' || type === 'delete') this.#changedPaths.add(file.path);
     switch (type) {
       case 'hold':
         this.#files.set(id, new HeldFile(this.#session, report));

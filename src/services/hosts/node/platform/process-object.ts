@@ -46,6 +46,7 @@ export function createProcessObject(process: ProcessContext): object {
     argv: [realProcess.execPath, ...(entry === undefined ? [] : [entry]), ...args],
     execArgv: [],
     [Symbol.for('capcheck.ignoresStates')]: !process.machine.isWatched,
+    [Symbol.for('capcheck.checksAgreement')]: true,
     // Claim TypeScript support, so that frameworks import their configuration directly instead of using a native
     // transpiler.
     features: Object.create(realProcess.features, { typescript: { value: 'transform' } }) as object,

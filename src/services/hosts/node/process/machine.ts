@@ -1,6 +1,6 @@
 import { stripVTControlCharacters } from 'node:util';
 import { effectReader } from '../../../../history/effects.ts';
-import { PrintedEvents, withoutEventLines } from '../../../../history/printed-events.ts';
+import { inTrials, PrintedEvents, withoutEventLines } from '../../../../history/printed-events.ts';
 import { CLOCK_START_MICROS, EPOCH_MICROS } from '../../../../simulation/clock.ts';
 import type { Disk } from '../../../../simulation/disk.ts';
 import { mix } from '../../../../simulation/hash.ts';
@@ -97,7 +97,8 @@ export class BootedMachine implements Hardware {
     this.processes = chassis.processes;
     this.logs = chassis.logs;
     this.#chassis = chassis;
-    this.events = new PrintedEvents(host, (problem) => this.fail(new ServiceError(`${host.name} ${problem}`)));
+    const refuse = (problem: string): void => this.fail(new ServiceError(`${host.name} ${problem}`));
+    this.events = new PrintedEvents(chassis.isRewound === true ? inTrials(refuse) : host, refuse);
     this.tcp.boot({ schedule: (action) => this.#notify(action), noteLimit: (name) => this.noteLimit(name) });
   }
 
@@ -169,8 +170,7 @@ export class BootedMachine implements Hardware {
     // These lines would crowd out the program's own on the page, and in the last output before an exit.
     const shown = withoutEventLines(text);
     if (shown !== '') this.host.annotate('log', () => ({ stream, text: shown }));
-    if (this.#chassis.isRewound !== true) this.events.read(stream, text);
-    else if (text.includes('capcheck:agreed')) this.noteLimit('agreement-in-trials');
+    this.events.read(stream, text);
     if (stream === 'stdout' && this.#chassis.recordsEffects) this.#readEffects(text);
     this.logs?.write(stream, text);
     if (shown !== '') this.processes.recordOutput(stream, shown);

@@ -1,6 +1,7 @@
 import { AsyncResource } from 'node:async_hooks';
 import type { EventEmitter } from 'node:events';
 import { join } from 'node:path';
+import { parseArgs } from 'node:util';
 import type { Future } from '../../../../simulation/future.ts';
 import type {
   OutputStream,
@@ -18,6 +19,11 @@ import { type Cancellable, type Hardware, outside, type ProcessContext, runAs } 
 import { drain } from './drain.ts';
 import { ModuleRegistry } from './module-registry.ts';
 import { exhaustSteps, resetSteps, stepForWrite } from './steps.ts';
+
+const PRELOAD_FLAGS = {
+  require: { type: 'string', short: 'r', multiple: true },
+  import: { type: 'string', multiple: true },
+} as const;
 
 /**
  * Thrown to unwind the stack of a process that has ended. The process's `catch` and `finally` blocks still run, but
@@ -76,17 +82,27 @@ export class NodeProcess implements ProcessContext, SimulatedProcess {
   }
 
   async #main(): Promise<void> {
-    const { entry, env } = this.options;
-    if (env?.['NODE_OPTIONS']) this.machine.noteLimit('node-options');
+    const { entry } = this.options;
     if (entry !== undefined) {
       // Watching takes longer than most starts, and a restart of the same code changes the same objects.
       const { restarts, version } = this.machine.host;
       const haveChanged = restarts === 0 || version > 1 ? watchSharedObjects() : undefined;
+      if (this.options.env?.['NODE_OPTIONS']) await this.#preload(this.options.env['NODE_OPTIONS']);
       await this.#modules.importMain(entry);
       if (haveChanged?.()) this.machine.noteLimit('node-shared-objects');
     }
     this.#isLoaded = true;
     await this.options.main?.(this);
+  }
+
+  /** Loads the modules that NODE_OPTIONS names, in Node's order. They may hold checks of the user's. */
+  async #preload(flags: string): Promise<void> {
+    const args = (flags.match(/(?:[^\s"]|"[^"]*")+/g) ?? []).map((word) => word.replaceAll('"', ''));
+    const { values } = parseArgs({ args, options: PRELOAD_FLAGS, strict: false });
+    const { require: required = [], import: imported = [], ...others } = values;
+    if (Object.keys(others).length > 0) this.machine.noteLimit('node-options');
+    for (const name of required) this.requireFrom(join(this.options.cwd, '[main]'))(String(name));
+    for (const name of imported) await this.import(String(name));
   }
 
   import(specifier: string): Promise<Record<string, unknown>> {

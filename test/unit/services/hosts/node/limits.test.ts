@@ -9,7 +9,7 @@ const TRIGGERS: Readonly<Record<string, readonly [program: string, options?: Run
   // This is also a slow program that must not count as an endless loop.
   'node-computation': [`for (let i = 0; i < 110e6; i++);`],
   'node-idle': [`alive.unref()`],
-  'node-options': [``, { process: { env: { NODE_OPTIONS: '--require ./tracing.js' } } }],
+  'node-options': [``, { process: { env: { NODE_OPTIONS: '--max-old-space-size=64' } } }],
   'node-measurements': [`process.memoryUsage()`],
   'node-shared-objects': [`BigInt.prototype.toJSON = String`],
   'node-openssl-random': [

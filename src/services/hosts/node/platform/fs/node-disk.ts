@@ -68,6 +68,10 @@ export class NodeDisk extends PageCache {
     this.volume = new Volume(this.#storage);
   }
 
+  protected changedPaths(): readonly string[] {
+    return this.volume.changedPaths();
+  }
+
   get hasChanges(): boolean {
     return this.#logs.size > 0;
   }
