@@ -3,6 +3,8 @@ import type { Command } from 'commander';
 import { DEFAULT_DIRECTORY } from '../actions/folders.ts';
 import type { Terminal } from '../report/terminal.ts';
 import { savingLogs } from '../search/cases/logs.ts';
+import { deadlineIn } from '../support/deadline.ts';
+import { stopAt } from '../support/stop.ts';
 import { tuneV8 } from '../support/v8-flags.ts';
 import type { CommandDefinition } from './command.ts';
 import { createLoader, type NamedCode } from './options/load-systems.ts';
@@ -39,7 +41,7 @@ export function describeCommand(command: Command, definition: CommandDefinition)
 }
 
 /** Runs a parsed command, and returns its exit code. */
-export function invoke(
+export async function invoke(
   command: Command,
   definition: CommandDefinition,
   terminal: Terminal,
@@ -58,7 +60,8 @@ export function invoke(
   const names = definition.argument?.[0].includes('system') === true ? args : [];
   const flags = parseFlags(typed);
   if (definition.tunesV8 !== true) tuneV8();
-  return savingLogs(flags.out ?? DEFAULT_DIRECTORY, () =>
+  using _ = stopAt(deadlineIn(flags.maxTime));
+  return await savingLogs(flags.out ?? DEFAULT_DIRECTORY, () =>
     definition.run({
       args,
       flags,

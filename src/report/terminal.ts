@@ -1,4 +1,6 @@
 import type { VerdictKind } from '../checkers/core/verdict.ts';
+import { stopOnInterrupt } from '../support/stop.ts';
+import { type InterruptWatch, watchInterrupt } from '../support/watch-interrupt.ts';
 import { causeOfFailure } from '../support/write-atomically.ts';
 import { renderPaint } from './reporters/text/paint.ts';
 
@@ -32,7 +34,7 @@ export interface Terminal {
 export function processTerminal(): Terminal {
   const controller = new AbortController();
   const abort = (): void => controller.abort();
-  let isListening = false;
+  let interrupt: InterruptWatch | undefined;
   process.stderr.on('error', () => undefined);
   process.stdout.on('error', (error: NodeJS.ErrnoException) => {
     if (error.code === 'EPIPE') return;
@@ -63,12 +65,18 @@ export function processTerminal(): Terminal {
     isInteractive: process.stderr.isTTY,
     columns: process.stdout.isTTY ? process.stdout.columns : undefined,
     get signal() {
-      if (!isListening) for (const name of SIGNALS) process.once(name, abort);
-      isListening = true;
+      if (interrupt === undefined) {
+        // The watch replaces the handler of SIGINT, once its thread has started.
+        for (const name of SIGNALS) process.once(name, abort);
+        const { hasArrived } = (interrupt = watchInterrupt(abort));
+        stopOnInterrupt(() => controller.signal.aborted || hasArrived());
+      }
+      if (interrupt.hasArrived()) abort();
       return controller.signal;
     },
     releaseSignal() {
       for (const name of SIGNALS) process.off(name, abort);
+      interrupt?.end();
     },
   };
 }

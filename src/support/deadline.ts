@@ -10,5 +10,5 @@ export function hasPassed(deadline: number = Infinity): boolean {
   return Date.now() >= deadline;
 }
 
-/** The time that a run has left after Ctrl-C or SIGTERM. One that takes longer may never end. */
+/** The time that a run has left after Ctrl-C, SIGTERM or the time limit. One that takes longer may never end. */
 export const INTERRUPT_GRACE_MILLIS = 3_000;

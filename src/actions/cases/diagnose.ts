@@ -18,6 +18,7 @@ import { whyNeeded } from '../../search/explain/why-needed.ts';
 import { type CheckedRun, checkRun } from '../../search/plans/check-run.ts';
 import { simulate } from '../../search/plans/run-plan.ts';
 import { evidenceOf } from '../../search/shrink/probe.ts';
+import { ifStopped } from '../../support/stop.ts';
 import { NANOS_PER_MICRO } from '../../support/units.ts';
 
 /** A shrunk case with more unrelated parts than this is too large for a line on each. */
@@ -36,6 +37,14 @@ export function diagnose<Failure extends FailureCase & CheckedRun>(
   system: System,
   failure: Failure,
 ): Failure & FailureCase {
+  try {
+    return diagnoseInFull(system, failure);
+  } catch (error) {
+    return ifStopped(error) ?? failure;
+  }
+}
+
+function diagnoseInFull<Failure extends FailureCase & CheckedRun>(system: System, failure: Failure): Failure & FailureCase {
   const { run, explanation, codeVersion } = failure;
   const { variant } = run.plan;
   const view = caseViewOf(failure, system);

@@ -16,6 +16,7 @@ import { recheck } from '../../search/cases/recheck.ts';
 import type { RunResult } from '../../search/plans/run-result.ts';
 import { subjectKey } from '../../search/plans/setting.ts';
 import { hasPassed } from '../../support/deadline.ts';
+import { ifStopped } from '../../support/stop.ts';
 import { isAboutInput } from '../input-errors.ts';
 import { casesBeside, failsOn, isCaseOf, linkTo, locateCase, repeats, failureStatus, withTrial } from './failures.ts';
 import { addSearches, type Searches } from './rows.ts';
@@ -140,7 +141,8 @@ async function tryAgain(
   // Other flags make another test, which may be unable to show the failure.
   if (recorded === undefined || !isDeepStrictEqual(recorded.plan.options ?? {}, system.source?.options ?? {}))
     return entry;
-  const { verdict } = await recheck(system, recorded, guarantee);
+  const { verdict } = (await recheck(system, recorded, guarantee).catch(ifStopped)) ?? {};
+  if (verdict === undefined) return entry;
   const tried = withTrial({ ...entry, isRechecked: true }, system, verdict);
   if (verdict !== 'violated')
     terminal.err(`earlier failure ${entry.caseFile}: ${failureStatus(tried, [], [system])}\n`);

@@ -41,6 +41,7 @@ import { adviseOnFileSystem } from '../../search/shrink/shrunk-from.ts';
 import { hasPassed } from '../../support/deadline.ts';
 import { refuseForeignFile } from '../../support/own-files.ts';
 import { prepareDirectory } from '../../support/prepare-directory.ts';
+import { ifStopped } from '../../support/stop.ts';
 import { keepingViolation, reportUnwritten } from '../keep-violation.ts';
 import { overviewRowOf, searchedRows } from '../overview/rows.ts';
 import { readEarlierCases } from '../overview/set-aside.ts';
@@ -242,7 +243,7 @@ async function keepPrices(
   for (const { system } of scores.filter((one) => isBug(one) && one.cap && one.score.verdict !== 'violated')) {
     if (isReportWanted !== true || terminal.signal.aborted || hasPassed(deadline)) break;
     const { keepPrice } = await import('../overview/examples.ts');
-    const price = await keepPrice(systemNamed(systems, system), results, directory, finished, terminal);
+    const price = await keepPrice(systemNamed(systems, system), results, directory, finished, terminal).catch(ifStopped);
     if (price !== undefined) prices.push(price);
   }
   return prices;

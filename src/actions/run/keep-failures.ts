@@ -26,6 +26,7 @@ import { shrunkFile } from '../../search/shrink/shrink-case.ts';
 import { findAnomaly, isExampleOf } from '../../search/shrink/signature.ts';
 import { findDivergence } from '../../simulation/digest.ts';
 import { hasPassed } from '../../support/deadline.ts';
+import { ifStopped } from '../../support/stop.ts';
 import { makeFolderFor } from '../../support/write-atomically.ts';
 import { compareCommand } from '../cases/compare-command.ts';
 import { diagnose } from '../cases/diagnose.ts';
@@ -86,7 +87,7 @@ export async function keepFailures(
       const { fastest } = group;
       const name = caseName(fastest);
       if (!cases.has(name)) {
-        const saved = await recoverCase(system, group, options, budget, terminal);
+        const saved = await recoverCase(system, group, options, budget, terminal).catch(ifStopped);
         cases.set(name, saved);
         if (saved && saved.result.digest !== fastest.digest) broken.push(describeDivergence(fastest, saved.result));
       }

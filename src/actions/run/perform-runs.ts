@@ -71,10 +71,8 @@ export async function performRuns(
     deadline,
     ...(guarantee && { guarantee }),
   };
-  // A run may block the event loop, which would delay our Ctrl-C handler. Without the handler, Ctrl-C works at once.
-  const releaseSignal = (): void => {
-    if (!terminal.signal.aborted) terminal.releaseSignal?.();
-  };
+  const timeLimit = deadline < Infinity ? [AbortSignal.timeout(Math.max(0, Math.ceil(deadline - Date.now())))] : [];
+  const signal = AbortSignal.any([terminal.signal, ...timeLimit]);
   if (!isNarrated && options.save !== true) {
     const url = chooseQueue(options);
     const runs = numbers.countInShard(head.shard) - results.count;
@@ -82,10 +80,8 @@ export async function performRuns(
     const local = capabilitiesOf(systems[0]!).triesFirstPlan ? executorAfterPreflight : localExecutor;
     const executor =
       url === undefined
-        ? local(catalog, chooseWorkers(options), runs, { deadline, interrupt: terminal.signal })
+        ? local(catalog, chooseWorkers(options), runs, { deadline, interrupt: signal })
         : await bullmqExecutor(url, head.codeVersion, note);
-    // An executor of width 1 runs in this thread.
-    if (mayBlock && executor.width === 1) releaseSignal();
     // A queue performs each plan only once.
     const repeating = repeatingFirstPass(systems, executor, url && inPlaceExecutor(systems));
     return { ...finished, ended: await runWithProgress(results, repeating, limits, terminal) };
@@ -95,16 +91,11 @@ export async function performRuns(
   if (isRealTime && !isDivided && workers !== 1)
     throw new UsageError('--workers must be 1, because real-time runs cannot run in parallel.');
   prepareDirectory(directory);
-  const { signal } = terminal;
-  if (mayBlock && !isLong) releaseSignal();
   let lastRun: CheckedRun | undefined;
   const { onOperation, ...narration } = narrateRuns(terminal);
-  // Only long runs are aborted at the deadline. The others are allowed to finish.
-  const timeLimit =
-    isLong && deadline < Infinity ? [AbortSignal.timeout(Math.max(0, Math.ceil(deadline - Date.now())))] : [];
   const executor = inPlaceExecutor(catalog.systems, {
     directory: join(directory, RUNS_FOLDER),
-    signal: AbortSignal.any([signal, ...timeLimit]),
+    signal,
     ...(isNarrated && narration),
     ...(isNarrated && !isLong && { onOperation }),
     ...(isDivided && { division: { shard: options.shardOfRun, workers } }),

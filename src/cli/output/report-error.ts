@@ -1,9 +1,10 @@
 import { type Command, CommanderError } from 'commander';
 import { isAboutInput } from '../../actions/input-errors.ts';
-import { EXIT_INTERNAL, EXIT_USAGE, type Terminal } from '../../report/terminal.ts';
+import { EXIT_INCOMPLETE, EXIT_INTERNAL, EXIT_INTERRUPTED, EXIT_USAGE, type Terminal } from '../../report/terminal.ts';
 import { redactPasswords } from '../../search/executors/bullmq/redis-url.ts';
 import { UsageError } from '../../support/errors.ts';
 import { placeInUserCode } from '../../support/stack-frames.ts';
+import { StoppedError } from '../../support/stop.ts';
 import { UnknownNameError } from '../../support/unknown-name-error.ts';
 
 /**
@@ -14,6 +15,7 @@ export function reportError(error: unknown, program: Command, argv: readonly str
   const reported = error instanceof CommanderError ? explain(error, program, argv) : error;
   const message = reported instanceof Error ? reported.message : String(reported);
   terminal.err(`capcheck: ${redactPasswords(message + placeInUserCode(reported), argv)}\n`);
+  if (error instanceof StoppedError) return error.isInterrupt ? EXIT_INTERRUPTED : EXIT_INCOMPLETE;
   const isBadInput = isAboutInput(reported) || placeInUserCode(reported) !== '';
   return isBadInput ? EXIT_USAGE : EXIT_INTERNAL;
 }

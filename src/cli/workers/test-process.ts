@@ -19,12 +19,15 @@ import { entryFile } from '../../support/package-files.ts';
 import { prepareDirectory } from '../../support/prepare-directory.ts';
 import { mapStackTraces } from '../../support/source-positions.ts';
 import { placeInUserCode } from '../../support/stack-frames.ts';
+import { stopAt } from '../../support/stop.ts';
 import { tuneV8 } from '../../support/v8-flags.ts';
 import { findModules, isSourceFile } from '../options/find-modules.ts';
+import { holdingPrints, redactPrints } from '../output/redact-prints.ts';
 
 async function runJob(job: TestJob, terminal: Terminal): Promise<number> {
   const { name, resultFile, live = false, seeds, faults, timeLimitMillis, maxTimeMillis, ...options } = job;
   const deadline = deadlineIn(maxTimeMillis);
+  using _ = stopAt(deadline);
   const file = isSourceFile(name) ? name : undefined;
   const code = {
     bundled: entryFile('models/index'),
@@ -37,11 +40,11 @@ async function runJob(job: TestJob, terminal: Terminal): Promise<number> {
     overrides: timeLimitMillis === undefined ? {} : { timeLimitMillis },
     options: { ...(live && { live }), ...(timeLimitMillis !== undefined && { timeLimit: `${timeLimitMillis}ms` }) },
   });
-  const catalog = await loadCatalog(modules);
+  const catalog = await holdingPrints(() => loadCatalog(modules));
   if (options.out !== undefined) prepareDirectory(options.out);
   const first = seeds?.[0] ?? 1;
   const preset = faults && { faults: faultListName(faults.join() || 'none') };
-  const chosen = chooseSettings(catalog, [name], { ...options, ...preset }, first);
+  const chosen = chooseSettings(catalog, [name], { ...options, ...preset }, first, deadline);
   const settings = settingsThatClaim(catalog, chosen, options.guarantee);
   const systems = systemsOf(catalog, settings);
   const last = seeds?.[1] ?? affordableSeeds(systems, settings) ?? defaultSeedsOf(systems, settings);
@@ -60,6 +63,7 @@ async function runJob(job: TestJob, terminal: Terminal): Promise<number> {
 mapStackTraces();
 tuneV8();
 const terminal = processTerminal();
+redactPrints();
 await guardExitCode(terminal, [], async () => {
   try {
     const job = (await json(process.stdin)) as TestJob;

@@ -34,7 +34,7 @@ export interface Capabilities {
   readonly simulatesFiles: boolean;
   /** `replay --inspect` stops in the code under test. */
   readonly canInspect: boolean;
-  /** A hung node blocks the thread until a timeout, so Ctrl-C exits immediately and any error ends the search. */
+  /** A hung node blocks the thread until a timeout, so any error ends the search. */
   readonly mayBlock: boolean;
   /** Faults do not affect the links of clients. */
   readonly hasReliableClientLinks: boolean;

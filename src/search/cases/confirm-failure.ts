@@ -8,6 +8,7 @@ import { formatOperation, parseJson, stringifyJson } from '../../history/json/ex
 import type { Operation } from '../../history/operation.generated.ts';
 import { clipped } from '../../history/text/plain-text.ts';
 import { findDivergence } from '../../simulation/digest.ts';
+import { StoppedError } from '../../support/stop.ts';
 import { type CheckedRun, checkRun } from '../plans/check-run.ts';
 import { completeRun, runPlan } from '../plans/run-plan.ts';
 
@@ -36,6 +37,7 @@ export async function confirmFailure(
   try {
     return compareWith(first, (await runPlan(system, first.run.plan, options)).run);
   } catch (error) {
+    if (error instanceof StoppedError) return first;
     const [reason] = (error instanceof Error ? error.message : String(error)).split('\n');
     return markUnreplayable(first, `ended in an error: ${reason}`);
   }

@@ -11,6 +11,7 @@ import { asOccurred } from '../../nemesis/fault-model.ts';
 import { isCallFault } from '../../nemesis/faults/catalogue.ts';
 import { whyInvalid } from '../../nemesis/invalid-faults.ts';
 import { KeyedRandom, purposeOf } from '../../simulation/keyed-random.ts';
+import { unlessStopped } from '../../support/stop.ts';
 import { UnknownNameError } from '../../support/unknown-name-error.ts';
 import { drawPlan } from '../plans/draw-plan.ts';
 import { execute } from '../plans/run-plan.ts';
@@ -53,7 +54,7 @@ export async function recheck(system: System, recorded: CaseFile, guarantee: str
   for (const plan of plansOf(system, recorded))
     for (let runs = 0, events = 0; runs < (events < MAX_EVENTS ? budget.max : budget.min); runs++) {
       const other = runs === 0 ? plan : retimed(system, plan, runs);
-      const run = await execute(system, other).catch(() => undefined);
+      const run = await execute(system, other).catch(unlessStopped);
       events += run?.events ?? MAX_EVENTS;
       const verdict = run === undefined ? 'unknown' : judge(system, plan, run, guarantee);
       const miss = run === undefined || verdict === 'violated' ? undefined : whyNotHappened(other, run);

@@ -12,6 +12,7 @@ import { ELECTED } from '../../history/observations.ts';
 import { type ObservedFault, observedFaultsIn } from '../../history/observed-faults.ts';
 import type { Fault } from '../../nemesis/faults/catalogue.ts';
 import { InvalidTestError } from '../../support/errors.ts';
+import { unlessStopped } from '../../support/stop.ts';
 import { NANOS_PER_MICRO } from '../../support/units.ts';
 import { UnknownNameError } from '../../support/unknown-name-error.ts';
 import { claimFor } from '../plans/check-run.ts';
@@ -40,7 +41,7 @@ export interface Probe {
  */
 export async function probe(system: System, task: ProbeTask): Promise<Probe> {
   const seeksInvariant = task.plan.ambush !== undefined && task.signature.guarantee === INVARIANTS.name;
-  const run = await execute(system, task.plan, { seeksInvariant }).catch(() => undefined);
+  const run = await execute(system, task.plan, { seeksInvariant }).catch(unlessStopped);
   return run === undefined ? NOTHING : examine(system, run, task);
 }
 
@@ -65,7 +66,7 @@ export async function examine(system: System, run: Run, { plan, signature, isCon
  */
 export async function passesWithoutBug(system: System, plan: Plan, { guarantee }: Signature): Promise<boolean> {
   if (plan.variant === null || plan.outsideFaultModel !== null) return true;
-  const run = await execute(system, { ...plan, variant: null }).catch(() => undefined);
+  const run = await execute(system, { ...plan, variant: null }).catch(unlessStopped);
   if (run === undefined) return false;
   const { verdict } = checkOne(system, run, guarantee);
   return verdict === 'holds' || verdict === 'vacuous';

@@ -2,6 +2,7 @@ import { setImmediate } from 'node:timers/promises';
 import type { Module } from '../../definition/catalog.ts';
 import type { System } from '../../definition/systems/system.ts';
 import { entryFile, PROGRAMS } from '../../support/package-files.ts';
+import { awaitUntilStopped } from '../../support/stop.ts';
 import { startThreads } from '../../support/thread-pool.ts';
 import { runAndSave, type SaveOptions } from '../cases/saved-run.ts';
 import type { CheckedRun } from '../plans/check-run.ts';
@@ -44,7 +45,7 @@ export function inPlaceProber(system: System, start?: () => Prober): Prober {
 export function threadProber(modules: readonly Module[], workers: number): Prober {
   const options = { name: 'probeTask', workerData: { modules } };
   const pool = startThreads<ProbeTask, Probe>(entryFile(PROGRAMS.batchWorker), workers, options);
-  return { workers, probe: (task) => pool.run(task), close: () => pool.close() };
+  return { workers, probe: (task) => awaitUntilStopped(pool.run(task)), close: () => pool.on('error', () => undefined).destroy() };
 }
 
 /** Options of `repeatingProber`. */

@@ -10,6 +10,7 @@ import { HistoryError } from '../../history/history-error.ts';
 import { formatOutput } from '../../history/text/last-output.ts';
 import { hasPassed } from '../../support/deadline.ts';
 import { InvalidTestError, ModuleError } from '../../support/errors.ts';
+import { StoppedError } from '../../support/stop.ts';
 import { noUnexpectedExit } from '../definition/servers/no-unexpected-exit.ts';
 import { functionNameOf } from '../definition/tests/call-types.ts';
 import type { ServiceTest } from '../definition/tests/test.ts';
@@ -58,6 +59,7 @@ export class Preflight {
       checkResults({ ...this.#test, guarantees }, output.history);
       return true;
     } catch (error) {
+      if (error instanceof StoppedError) throw error;
       this.#first ??= { plan, error };
       return false;
     }

@@ -7,6 +7,7 @@ import type { EventLog } from '../../simulation/digest.ts';
 import { entryFile } from '../../support/package-files.ts';
 import { slowStepReporter } from '../../support/slow-steps.ts';
 import { maxStepMillis } from '../../support/step-limit.ts';
+import { watchStop } from '../../support/stop.ts';
 import type { TestOrigin } from '../definition/tests/test.ts';
 import { SERVICE_PROGRAMS } from '../support/programs.ts';
 import {
@@ -114,9 +115,20 @@ export class RunThread {
   /** @param isDebugged whether to wait without a timeout, since a debugger may pause the thread indefinitely */
   #complete<Result>(waits: Waits<Result>, isDebugged = false): Result {
     let wait = waits.next();
+    const throwIfStopped = watchStop();
+    const onPoll = (): void => {
+      try {
+        throwIfStopped();
+      } catch (error) {
+        this.#terminate();
+        throw error;
+      }
+      this.#reportStep();
+    };
     while (wait.done !== true) {
       if (isDebugged) while (Atomics.wait(this.#counters, REPLIES, wait.value) === 'ok');
-      wait = waits.next(waitForReply(this.#counters, wait.value, () => this.#reportStep()));
+      onPoll();
+      wait = waits.next(waitForReply(this.#counters, wait.value, onPoll));
     }
     return wait.value;
   }
@@ -183,16 +195,17 @@ export class RunThread {
  * Blocks until a thread has posted more than `replies` replies. This catches infinite loops that the step counter
  * misses, such as a runaway regular expression.
  *
- * @param onWait called every few seconds
+ * @param onWait called many times a second
  * @returns false if the thread is stuck
  */
 export function waitForReply(counters: Int32Array, replies: number, onWait?: () => void): boolean {
   const isStuck = watchProgress(counters);
+  let polls = 0;
   while (Atomics.load(counters, REPLIES) === replies) {
     // A wake-up may be a late notification for an earlier message, so check the counter again.
-    if (Atomics.wait(counters, REPLIES, replies, CHECK_MILLIS) !== 'timed-out') continue;
+    if (Atomics.wait(counters, REPLIES, replies, POLL_MILLIS) !== 'timed-out') continue;
     onWait?.();
-    if (isStuck()) return false;
+    if (++polls % (CHECK_MILLIS / POLL_MILLIS) === 0 && isStuck()) return false;
   }
   return true;
 }

@@ -50,7 +50,7 @@ export function withStepTimeout<T>(operations: number, compute: (timeout: StepTi
   if (typeof process === 'undefined' || process.getBuiltinModule('node:inspector').url() !== undefined)
     return compute(NO_STEP_TIMEOUT);
   const factor = multiple * Math.max(1, Math.ceil(operations / OPERATIONS_PER_TIMEOUT));
-  const millis = Math.min(factor * maxStepMillis(DEFAULT_SECONDS), MAX_TIMEOUT_MILLIS);
+  const millis = factor * maxStepMillis(DEFAULT_SECONDS);
   try {
     return compute({ millis, run: (step) => runAsScript(step, millis) });
   } catch (error) {
@@ -85,13 +85,14 @@ function repeatWithSampler<T>(millis: number, compute: (timeout: StepTimeout) =>
 let context: object | undefined;
 
 /** Runs `step` inside a `vm` script, which is Node's only way to put a timeout on synchronous code. */
-function runAsScript<T>(step: () => T, timeout: number): T {
+export function runAsScript<T>(step: () => T, millis: number): T {
+  const timeout = Math.min(Math.ceil(millis), MAX_TIMEOUT_MILLIS);
   const vm = process.getBuiltinModule('node:vm');
   context ??= vm.createContext();
   return vm.runInContext('step()', Object.assign(context, { step }), { timeout, displayErrors: false }) as T;
 }
 
-function isTimeout(error: unknown): boolean {
+export function isTimeout(error: unknown): boolean {
   const { code, cause } = (error ?? {}) as NodeJS.ErrnoException;
   return code === 'ERR_SCRIPT_EXECUTION_TIMEOUT' || (cause !== undefined && isTimeout(cause));
 }

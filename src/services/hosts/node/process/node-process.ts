@@ -15,10 +15,10 @@ import { claimNewGlobals, createGlobals } from '../platform/globals.ts';
 import { rejectionError } from '../platform/node-errors.ts';
 import { watchSharedObjects } from '../platform/shared-objects.ts';
 import { applicationFrames, formatUncaught } from './call-stack.ts';
-import { type Cancellable, type Hardware, outside, type ProcessContext, runAs } from './context.ts';
+import { type Cancellable, currentProcess, type Hardware, outside, type ProcessContext, runAs } from './context.ts';
 import { drain } from './drain.ts';
 import { ModuleRegistry } from './module-registry.ts';
-import { exhaustSteps, resetSteps, stepForWrite } from './steps.ts';
+import { exhaustSteps, maxCallbacks, resetSteps, stepForWrite } from './steps.ts';
 
 const PRELOAD_FLAGS = {
   require: { type: 'string', short: 'r', multiple: true },
@@ -36,6 +36,8 @@ const TERMINATED = 143;
 /** Node's exit code when the event loop empties while a top-level `await` is still pending. */
 const UNSETTLED_AWAIT = 13;
 const PRINT_FRAMES = 40;
+/** A process that runs a callback this often never rests. Each immediate takes half as long. */
+const RESTLESS_MICROS = 20;
 
 const exitCodeOf = ({ exitCode }: NodeJS.Process, fallback = 0): number => Number(exitCode ?? fallback);
 
@@ -57,6 +59,8 @@ export class NodeProcess implements ProcessContext, SimulatedProcess {
   /** Events run in this scope, so that the values of an `AsyncLocalStorage` do not leak into another process. */
   readonly #scope = new AsyncResource('SimulatedProcess');
   readonly #onExit: (exit: ProcessExit) => void;
+  /** The callbacks since the pace was last checked. */
+  #callbacks = { count: 0, sinceMicros: 0 };
   #isLoaded = false;
   #isExiting = false;
   #hasGotSignal = false;
@@ -181,8 +185,10 @@ export class NodeProcess implements ProcessContext, SimulatedProcess {
   }
 
   after(micros: number, action: () => void): Cancellable {
+    if (this.#callbacks.count >= maxCallbacks(this.options.maxSteps) && currentProcess() === this) this.#checkPace();
     const context = new AsyncResource('SimulatedTimer');
     const fire = (): void => {
+      this.#callbacks.count++;
       this.handles.delete(handle);
       this.enter(() => context.runInAsyncScope(action));
     };
@@ -190,6 +196,19 @@ export class NodeProcess implements ProcessContext, SimulatedProcess {
     const handle = { cancel: (): void => (this.handles.delete(handle), timer.cancel()) };
     this.handles.add(handle);
     return handle;
+  }
+
+  /** Ends the run if callbacks have followed each other without rest. The stack leads to the line that adds the next. */
+  #checkPace(): void {
+    const { count, sinceMicros } = this.#callbacks;
+    const nowMicros = this.machine.monotonicMicros() - this.#startMicros;
+    this.#callbacks = { count: 0, sinceMicros: nowMicros };
+    if (nowMicros - sinceMicros > count * RESTLESS_MICROS) return;
+    this.abort(
+      `endless loop: ${count} timers or immediates ran within ${Math.ceil((nowMicros - sinceMicros) / 1000)} ms, and they still add more. ` +
+        'If the work is finite, raise "maxSteps" of node()',
+      ServiceError,
+    );
   }
 
   afterWork(micros: number, action: () => void): void {

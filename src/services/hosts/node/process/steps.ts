@@ -20,6 +20,11 @@ let reserve = 0;
 let readsClock = false;
 let reportProgress: (() => void) | undefined;
 
+/** How many callbacks may follow each other without rest. They take about as long as one event may. */
+export function maxCallbacks(maxSteps: number = DEFAULT_MAX_STEPS): number {
+  return Math.max(maxSteps, DEFAULT_MAX_STEPS) / (2 * CALL_STEPS);
+}
+
 /** Sets a function that is called regularly while an event takes many steps. */
 export function onLongComputation(listener: () => void): void {
   reportProgress = listener;
