@@ -15,7 +15,7 @@ import { SimulatedProbes } from '../runs/simulated-probes.ts';
 import type { SimulatedCluster } from './cluster.ts';
 import type { Deployment } from './deployment.ts';
 import { reportProgress } from './run-progress.ts';
-import { StormWatch } from './storm-watch.ts';
+import { watchForStorms } from './storm-watch.ts';
 
 /** How the clients and servers of one run talk: over TCP, or on the standard streams of programs. */
 export interface RunTransport {
@@ -53,7 +53,7 @@ export function runClients(
     const { cluster } = transport;
     cluster.run(() => {
       transport.start();
-      kernel.tally.watch = new StormWatch(kernel, simulation.recorder.operations);
+      watchForStorms(simulation);
       // Migrations and `setup` have no races to find.
       deployment.takeDoubt();
       deployment.output.endStartUp(kernel.setupMicros);

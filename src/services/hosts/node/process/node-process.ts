@@ -36,8 +36,8 @@ const TERMINATED = 143;
 /** Node's exit code when the event loop empties while a top-level `await` is still pending. */
 const UNSETTLED_AWAIT = 13;
 const PRINT_FRAMES = 40;
-/** A process that runs a callback this often never rests. Each immediate takes half as long. */
-const RESTLESS_MICROS = 20;
+/** A process that keeps running callbacks more often than this never rests. An immediate takes half as long. */
+const CALLBACK_MICROS = 20;
 
 const exitCodeOf = ({ exitCode }: NodeJS.Process, fallback = 0): number => Number(exitCode ?? fallback);
 
@@ -59,8 +59,8 @@ export class NodeProcess implements ProcessContext, SimulatedProcess {
   /** Events run in this scope, so that the values of an `AsyncLocalStorage` do not leak into another process. */
   readonly #scope = new AsyncResource('SimulatedProcess');
   readonly #onExit: (exit: ProcessExit) => void;
-  /** The callbacks since the pace was last checked. */
-  #callbacks = { count: 0, sinceMicros: 0 };
+  /** When the process would have finished its callbacks so far, if each took `CALLBACK_MICROS`. */
+  #busyUntilMicros = 0;
   #isLoaded = false;
   #isExiting = false;
   #hasGotSignal = false;
@@ -185,10 +185,10 @@ export class NodeProcess implements ProcessContext, SimulatedProcess {
   }
 
   after(micros: number, action: () => void): Cancellable {
-    if (this.#callbacks.count >= maxCallbacks(this.options.maxSteps) && currentProcess() === this) this.#checkPace();
+    if (currentProcess() === this) this.#checkPace();
     const context = new AsyncResource('SimulatedTimer');
     const fire = (): void => {
-      this.#callbacks.count++;
+      this.#busyUntilMicros = Math.max(this.#busyUntilMicros, this.machine.monotonicMicros()) + CALLBACK_MICROS;
       this.handles.delete(handle);
       this.enter(() => context.runInAsyncScope(action));
     };
@@ -200,12 +200,10 @@ export class NodeProcess implements ProcessContext, SimulatedProcess {
 
   /** Ends the run if callbacks have followed each other without rest. The stack leads to the line that adds the next. */
   #checkPace(): void {
-    const { count, sinceMicros } = this.#callbacks;
-    const nowMicros = this.machine.monotonicMicros() - this.#startMicros;
-    this.#callbacks = { count: 0, sinceMicros: nowMicros };
-    if (nowMicros - sinceMicros > count * RESTLESS_MICROS) return;
+    const backlog = (this.#busyUntilMicros - this.machine.monotonicMicros()) / CALLBACK_MICROS;
+    if (backlog <= maxCallbacks(this.options.maxSteps)) return;
     this.abort(
-      `endless loop: ${count} timers or immediates ran within ${Math.ceil((nowMicros - sinceMicros) / 1000)} ms, and they still add more. ` +
+      'endless loop: timers or immediates keep adding more, and never let the process rest. ' +
         'If the work is finite, raise "maxSteps" of node()',
       ServiceError,
     );

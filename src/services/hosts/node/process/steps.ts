@@ -12,6 +12,8 @@ const LONG_STEPS = 100_000_000;
 export const JOB_STEPS = 200;
 /** The step cost of a write, file operation or timer. These are slower than promise jobs, and also hold memory. */
 export const CALL_STEPS = 2_000;
+/** The step cost of a callback, which is an event of the kernel. */
+const CALLBACK_STEPS = 20_000;
 
 /** `remaining` counts down to the next check. `reserve` is the rest of the event's step budget. */
 let remaining = 0;
@@ -20,9 +22,9 @@ let reserve = 0;
 let readsClock = false;
 let reportProgress: (() => void) | undefined;
 
-/** How many callbacks may follow each other without rest. They take about as long as one event may. */
+/** How many callbacks a process may run in a burst. */
 export function maxCallbacks(maxSteps: number = DEFAULT_MAX_STEPS): number {
-  return Math.max(maxSteps, DEFAULT_MAX_STEPS) / (2 * CALL_STEPS);
+  return Math.max(maxSteps, DEFAULT_MAX_STEPS) / CALLBACK_STEPS;
 }
 
 /** Sets a function that is called regularly while an event takes many steps. */
