@@ -66,7 +66,7 @@ export function processTerminal(): Terminal {
     columns: process.stdout.isTTY ? process.stdout.columns : undefined,
     get signal() {
       if (interrupt === undefined) {
-        // The watch replaces the handler of SIGINT, once its thread has started.
+        // The watch takes SIGINT over. With a listener in place, that of a library cannot take it back.
         for (const name of SIGNALS) process.once(name, abort);
         const { hasArrived } = (interrupt = watchInterrupt(abort));
         stopOnInterrupt(() => controller.signal.aborted || hasArrived());

@@ -3,6 +3,7 @@
 
 const ARRIVED = 0;
 const SEEN = 1;
+const READY = 2;
 /** `npx` repeats the signal that the terminal has sent. After this time, a further one ends the process. */
 const REPEAT_MILLIS = 200;
 /** A main thread that has not looked by then is in a computation that it cannot leave. */
@@ -16,7 +17,11 @@ function untilSignal(action) {
 }
 const sleep = (millis) => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, millis);
 untilSignal(() => {
-  untilSignal(sleep);
+  untilSignal(() => {
+    Atomics.store(flags, ${READY}, 1);
+    Atomics.notify(flags, ${READY});
+    sleep();
+  });
   Atomics.store(flags, ${ARRIVED}, 1);
   parentPort.postMessage(null);
   untilSignal(() => sleep(${REPEAT_MILLIS}));
@@ -33,11 +38,12 @@ export interface InterruptWatch {
 
 /** @param onInterrupt called from the event loop */
 export function watchInterrupt(onInterrupt: () => void): InterruptWatch {
-  const flags = new Int32Array(new SharedArrayBuffer(2 * Int32Array.BYTES_PER_ELEMENT));
+  const flags = new Int32Array(new SharedArrayBuffer(3 * Int32Array.BYTES_PER_ELEMENT));
   const hasArrived = (): boolean => Atomics.load(flags, ARRIVED) === 1 && Atomics.store(flags, SEEN, 1) === 1;
   // The playground bundles this file, so it cannot import Node's modules.
   const { Worker } = process.getBuiltinModule('node:worker_threads');
   const worker = new Worker(WATCHER, { eval: true, workerData: flags, execArgv: [], env: {} });
   worker.on('message', () => hasArrived() && onInterrupt()).unref();
+  Atomics.wait(flags, READY, 0, PATIENCE_MILLIS);
   return { hasArrived, end: () => void worker.terminate() };
 }

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { entryFile, packageFile } from '../../src/support/package-files.ts';
 import { calls, jsonLinesOf } from '../helpers/calls.ts';
+import { writeProject } from '../helpers/project.ts';
 import { runBuiltCli } from '../helpers/run-built-cli.ts';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';
 
@@ -46,22 +47,31 @@ test("the harness's own frames show their .ts file and line", async () => {
   expect(err).not.toMatch(/\/dist\/\S+\.c?js:/);
 });
 
-test('a short check saves its compiled code, which the next one uses, and a damaged cache does no harm', async () => {
-  const cwd = temporaryFolder();
-  writeFileSync(join(cwd, 'history.jsonl'), jsonLinesOf(calls('write 1', 'read → 1')));
-  const folder = join(cwd, 'capcheck/compiled');
-  const check = async () => {
-    const args = ['check', 'history.jsonl', '--workload', 'register'];
-    expect((await runBuiltCli(args, { cwd, env: { XDG_CACHE_HOME: cwd } })).code).toBe(0);
-    return readdirSync(folder).map((name) => ({ name, written: statSync(join(folder, name)).mtimeMs }));
+test('a damaged block in each file of the cache does no harm', async () => {
+  const padding = `// ${'x'.repeat(20_000)}\nexport const long = '${'y'.repeat(20_000)}';\n`;
+  const cwd = writeProject({
+    'history.jsonl': jsonLinesOf(calls('write 1', 'read → 1')),
+    'server.ts': `${padding}import { createServer } from 'node:http'; createServer((_, reply) => reply.end('1')).listen(80);`,
+    'test.ts': `${padding}import { defineTest, http, node, workloads } from 'capcheck';
+      export default defineTest({ nodes: { api: node('./server.ts') }, workload: workloads.healthCheck(),
+        client: () => ({ check: () => http.get('http://api/') }) });`,
+  });
+  const cache = temporaryFolder();
+  const commands = ['check history.jsonl --workload register', 'run test.ts --seed 1 --faults none --ops 10'];
+  const expectPasses = async () => {
+    for (const command of commands)
+      expect(await runBuiltCli(command.split(' '), { cwd, env: { XDG_CACHE_HOME: cache } })).toMatchObject({ code: 0 });
   };
-  const first = await check();
-  expect(first).toHaveLength(1);
-  expect(await check()).toEqual(first);
-
-  writeFileSync(join(folder, first[0]!.name), 'damaged');
-  await check();
-  expect(statSync(join(folder, first[0]!.name)).size).toBeGreaterThan(100_000);
+  await expectPasses();
+  const files = readdirSync(cache, { recursive: true, encoding: 'utf8' }).filter(
+    (name) => statSync(join(cache, name)).isFile() && statSync(join(cache, name)).size > 8192,
+  );
+  expect(new Set(files.map((name) => name.split('/')[1]))).toEqual(new Set(['node', 'compiled']));
+  for (const name of files) {
+    const bytes = readFileSync(join(cache, name));
+    writeFileSync(join(cache, name), bytes.fill(0, bytes.length >> 1, (bytes.length >> 1) + 4096));
+  }
+  await expectPasses();
 });
 
 test('a reference system has an entry point, so that a command can load it alone', () => {

@@ -1,59 +1,71 @@
-import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { jsonLinesOf } from '../helpers/calls.ts';
+import { allOutputOf } from '../helpers/outputs.ts';
 import { writeProject } from '../helpers/project.ts';
 import { runBuiltCli } from '../helpers/run-built-cli.ts';
 
-/** Runs `test.mjs`, and returns all that the command has printed and written. */
-async function publishedBy(files: Record<string, string>, code: number, env = {}): Promise<string> {
-  const cwd = writeProject(files);
-  const result = await runBuiltCli(['run', 'test.mjs', '--seed', '1', '--faults', 'none', '--no-shrink'], { cwd, env });
-  expect(result.code, result.err).toBe(code);
-  const written = readdirSync(cwd, { recursive: true, encoding: 'utf8' }).filter(
-    (name) => !(name in files) && statSync(join(cwd, name)).isFile(),
-  );
-  return [result.out, result.err, ...written.map((name) => readFileSync(join(cwd, name), 'utf8'))].join('\n');
+const TICKETS = readFileSync(new URL('../fixtures/tickets.ts', import.meta.url), 'utf8');
+const PASSWORD = 'Made-up.Pw-71';
+const PLACEHOLDER = /redacted0[\da-z]{13}/;
+
+async function outputOf(files: Record<string, string>, command: string, env: NodeJS.ProcessEnv = {}) {
+  const cwd = writeProject({ ...files, 'out/.keep': '' });
+  const finished = await runBuiltCli([...command.split(' '), '--out', 'out'], { cwd, env });
+  return { ...finished, all: allOutputOf(finished, join(cwd, 'out')) };
 }
 
-/** Every id is the same, so the test fails and writes its report. */
-const program = (secrets: string) => ({
-  'node.mjs': `import { createInterface } from 'node:readline';
-    console.error('starting with', process.env.API_TOKEN, process.argv[3], 'OWNVALUE');
-    for await (const line of createInterface({ input: process.stdin })) {
-      const { src, dest, body } = JSON.parse(line);
-      const reply = { type: body.type + '_ok', in_reply_to: body.msg_id, id: process.env.API_TOKEN };
-      console.log(JSON.stringify({ src: dest, dest: src, body: reply }));
-    }`,
-  'test.mjs': `import { defineTest, maelstromNode } from 'capcheck';
-    const n = maelstromNode('./node.mjs', { args: ['--password', 'MADEUP-argument-1'] });
-    export default defineTest({ nodes: { n }, workload: 'unique-ids', secrets: ${secrets} });`,
+test.for(['1', '2'])('a model and its prints hide a secret of the shell, with %s workers', async (workers) => {
+  const model = `const pw = process.env.SHOP_DB_PW; console.log('loading with', pw); process.stderr.write(pw + '\\n');
+    ${TICKETS.replace('value: id', 'value: pw')}`;
+  const command = `run model.ts --faults none --seeds 1..2 --workers ${workers}`;
+  const { code, out, all } = await outputOf({ 'model.ts': model }, command, { SHOP_DB_PW: PASSWORD });
+  expect(code).toBe(1);
+  expect(out).toMatch(/^loading with redacted0/);
+  expect(all).not.toContain(PASSWORD);
 });
 
-test('a Maelstrom program is redacted like a service', async () => {
-  const env = { API_TOKEN: 'MADEUP-token-1' };
-  const published = await publishedBy(program(`{ values: ['OWNVALUE'] }`), 1, env);
-  expect(published).not.toMatch(/MADEUP|OWNVALUE/);
-  expect(published).toMatch(/starting with( redacted0\w+){3}/);
-  expect(await publishedBy(program('false'), 1, env)).toContain('starting with MADEUP-token-1');
+test('a print at load time waits for the secrets that the file lists', async () => {
+  const model = (secrets: string) =>
+    `console.log('hook T024BE7LD'); ${TICKETS.replace("name: 'tickets',", `name: 'tickets', secrets: ${secrets},`)}`;
+  const command = 'run model.ts --faults none --seed 1';
+  expect((await outputOf({ 'model.ts': model("{ values: ['T024BE7LD'] }") }, command)).out).toMatch(/^hook redacted0/);
+  expect((await outputOf({ 'model.ts': model('false') }, command)).out).toMatch(/^hook T024BE7LD/);
+  const failing = await outputOf({ 'model.ts': `console.log('password=${PASSWORD}'); process.exit(3);` }, command);
+  expect(failing.out).toMatch(/^password=redacted0/);
 });
 
-test('a key is hidden whatever its variable is called, also if a file has it', async () => {
-  const files = {
-    '.env': 'SMTP_PASSWORD="MADEUP-in-a-file"',
-    'server.cjs': `const [, password] = require('fs').readFileSync('.env', 'utf8').split('"');
-      console.error('rejected', process.env.PAYMENTS, process.env.MAPS, password);
-      require('http').createServer((_, response) => response.end('1')).listen(3000);`,
-    'test.mjs': `import { defineTest, http, node, workloads } from 'capcheck';
-      const env = { PAYMENTS: 'sk_' + 'live_MADEUP51H', MAPS: 'MADEUP0a1b2c3d4e5f6g' };
-      export default defineTest({ nodes: { api: node('./server.cjs', { env }) }, workload: workloads.uniqueIds(),
-        client: () => ({ generate: () => http.post('http://api:3000/ids', {}) }) });`,
-  };
-  const published = await publishedBy(files, 1);
-  expect(published).not.toContain('MADEUP');
-  expect(published).toMatch(/rejected( redacted0\w+){3}/);
+const entries = (f: string, value: unknown) =>
+  ['invoke', 'ok'].map((type) => ({ process: 0, type, f, value: f === 'read' && type === 'invoke' ? null : value }));
+
+test.for(['', ' --json'])('check%s sees the real values, and shows none', async (flag) => {
+  const [older, newer] = ['A', 'B'].map((last) => ({ user: 'ann', password: PASSWORD + last }));
+  const history = (read: unknown) => ({
+    'h.jsonl': jsonLinesOf([...entries('write', older), ...entries('write', newer), ...entries('read', read)]),
+  });
+  const command = `check h.jsonl --workload register${flag}`;
+  const stale = await outputOf(history(older), command);
+  expect(stale).toMatchObject({ code: 1, out: expect.stringMatching(PLACEHOLDER) });
+  expect(stale.all).not.toContain(PASSWORD);
+  const fresh = await outputOf(history(newer), command);
+  expect(fresh.code).toBe(0);
+  expect(fresh.all).not.toContain(PASSWORD);
+  expect((await outputOf(history(older), `${command} --show-secrets`)).out).toContain(PASSWORD);
 });
 
-test('an error of a test file that does not load is redacted', async () => {
-  const files = { 'test.mjs': `throw new Error('cannot use ' + process.env.API_TOKEN);` };
-  expect(await publishedBy(files, 254, { API_TOKEN: 'MADEUP-token-1' })).toMatch(/cannot use redacted0\w+/);
+test('--env passes a variable to a program, and a printed command only names a secret one', async () => {
+  const program = `require('readline').createInterface({ input: process.stdin }).on('line', (line) => {
+    const { src, dest, body } = JSON.parse(line);
+    const echo = [process.env.MODE, process.env.SHOP_DB_PW, process.env.REGION, process.env.OTHER].join();
+    console.log(JSON.stringify({ src: dest, dest: src, body: { type: body.type + '_ok', in_reply_to: body.msg_id, echo } }));
+  });`;
+  const command = `maelstrom -w echo --bin ./node.cjs --node-count 1 --time-limit 1 --no-shrink --env MODE=fast --env REGION`;
+  const shell = { REGION: 'north', OTHER: 'unseen' };
+  const { out, all } = await outputOf({ 'node.cjs': program }, `${command} --env SHOP_DB_PW=${PASSWORD}`, shell);
+  expect(out).toMatch(/fast,redacted0\w+,north,/);
+  expect(out).toMatch(/--env '?MODE=fast'? --env REGION --env SHOP_DB_PW --bin/);
+  expect(all).not.toMatch(/Made-up|unseen/);
+  const unset = await outputOf({ 'node.cjs': program }, command);
+  expect(unset).toMatchObject({ code: 254, err: expect.stringContaining('--env REGION: this variable is not set') });
 });

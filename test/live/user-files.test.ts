@@ -40,6 +40,7 @@ const PROJECT = {
         a: node('../server.cjs', { args: ['service'], env }),
         b: command(['node', 'server.cjs', 'command'], {
           cwd: '..',
+          env,
           migrate: [['node', '-e', 'require("./remove.cjs")("migration")']],
           prepare: () => remove('prepare'),
         }),
@@ -111,6 +112,7 @@ test.for([
   const output = await runHarmlessly(context, machine, (project) => [
     'maelstrom',
     ...flags,
+    ...(machine === 'no namespaces' ? [] : ['--env', 'OUTSIDE']),
     '--bin',
     `${project}/program.cjs`,
   ]);

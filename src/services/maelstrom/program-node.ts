@@ -254,13 +254,15 @@ export class ProgramNode implements Program {
     }
   }
 
-  #countEvent(): void {
+  /** @param sent the kind of message, if the event is one */
+  #countEvent(sent?: string): void {
     const second = Math.floor(this.#environment.kernel.nowMicros / MICROS_PER_SECOND);
     if (second !== this.#activity.second) this.#activity = { second, events: 0 };
     if (++this.#activity.events <= MAX_EVENTS_PER_SECOND) return;
+    const last = sent === undefined ? '' : `, such as "${sent}"`;
     throw new ModuleError(
       this.describe(
-        `sent messages or woke up more than ${countOf(MAX_EVENTS_PER_SECOND, 'time')} in one second.\n` +
+        `sent messages or woke up more than ${countOf(MAX_EVENTS_PER_SECOND, 'time')} in one second${last}.\n` +
           'Look for messages that are forwarded in a cycle, and for loops that hardly sleep.',
       ),
     );
@@ -302,7 +304,6 @@ export class ProgramNode implements Program {
   }
 
   #send(line: string): void {
-    this.#countEvent();
     let envelope: Envelope;
     try {
       envelope = parseOutputLine(line, this.#environment.isKnownId);
@@ -310,6 +311,7 @@ export class ProgramNode implements Program {
       if (!(error instanceof ProtocolError)) throw error;
       return this.#misbehave('invalid-output', error.message);
     }
+    this.#countEvent(envelope.kind);
     if (envelope.dest === INIT_CLIENT) return this.#receiveSetupReply(envelope);
     if (!this.#isReady) {
       this.#contacted.add(envelope.dest);

@@ -11,7 +11,7 @@ const WINDOW_MESSAGES = 50_000;
 /** A window is a storm if it is this short, has this few history entries, and most of its messages end long chains. */
 const STORM = { micros: 5_000_000, entries: 200, chain: 50 };
 /** Messages that multiply quickly fill the memory before their chains are long. */
-const MAX_IN_FLIGHT = 300_000;
+const MAX_IN_FLIGHT = 150_000;
 /** A timer of this length ends a chain. That spares gossip and heartbeats, however frequent. */
 const REST_MICROS = MICROS_PER_MILLI;
 const SHOWN_KINDS = 2;

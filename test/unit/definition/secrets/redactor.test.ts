@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import { expect, test } from 'vitest';
 import { placeholderOf, Redactor } from '../../../../src/definition/secrets/redactor.ts';
 import { checkSecrets, type Secrets } from '../../../../src/definition/secrets/secrets.ts';
@@ -5,6 +6,17 @@ import { checkSecrets, type Secrets } from '../../../../src/definition/secrets/s
 const redact = <T>(data: T, secrets: Secrets = {}): T => new Redactor(secrets).learn(data).redact(data);
 const SECRET = 'Zq81-xk_2M';
 const HIDDEN = placeholderOf(SECRET);
+
+test('the key of an unknown issuer is known by its prefix and its random part', () => {
+  const keys = Array.from({ length: 600 }, (_, i) => {
+    const bytes = createHash('sha512').update(String(i)).digest().subarray(0, 30 + (i % 7) * 5);
+    const body = bytes.toString((['base64', 'base64url', 'hex'] as const)[i % 3]);
+    return ['acme_', 'ak-', 'v2.'][i % 5 % 3] + body;
+  });
+  const missed = keys.filter((key) => redact(`rejected: ${key}.`) !== `rejected: ${placeholderOf(key)}.`);
+  // Random text sometimes looks like words.
+  expect(missed.length).toBeLessThan(keys.length / 25);
+});
 
 test.each<(value: string) => unknown>([
   (value) => ({ rows: [{ after: { password_hash: value } }] }),
@@ -94,7 +106,7 @@ const RANDOM = 'MADEUP0a1b2c3d4e5f6g7h8i9j';
 // The keys are joined here, so that no scanner takes this file for a leak.
 test.each([
   ...['sk_live_', 'rk_test_', 'whsec_', 'ghp_', 'github_pat_11_', 'glpat-', 'xoxb-12-', 'sk-proj-', 'sk-ant-api03-'],
-  ...['AIza', 'npm_', 'hf_', 'SG.MADEUP0a1b2c3d.', 'eyJhbGciOiJub25lIn0.eyJhIjoxfQ.'],
+  ...['AIza', 'npm_', 'hf_', 'SG.MADEUP0a1b2c3d.', 'eyJhbGciOiJub25lIn0.eyJhIjoxfQ.', 'ya29.c.'],
 ])('a key that begins with %s needs no name', (prefix) => {
   const places = (key: string): unknown[] => [key, { a: [key] }, `GET /a/${key} 401`, `b%20${key}`, `\u001B[31m${key}`];
   const key = prefix + RANDOM;
@@ -122,6 +134,10 @@ test.each([
   'the token is expired; fencing token 1234567890; password was unchanged',
   'GET /session/17 /tokens/refresh-all?code=404',
   'mysql --port 3306 -p shop',
+  'POST /v1/payment_intents/pi_3MtwBwLkdIwHu7ix28a3tqPa/confirm as pi_3MtwBwLkdIwHu7ix28a3tqPa-retry-1',
+  'order-0f8fad5b-d9cb-469f-a165-70867728950e user_9e107d9d372bb6826bd81d3542a419d6 job_01ARZ3NDEKTSV4RRFFQ69G5FAV',
+  'at Object.getUserByIdAndOrganizationWithRetries (node_modules/aws-sdk/lib/EventListeners/RetryHandler.js)',
+  'code.ERR_HTTP2_INVALID_SESSION_OF_A_CLOSED_CLIENT backup-2027-01-09T17.34.02Z-MondayEvening.tar',
 ])('leaves the ordinary text %j', (text) => expect(redact(text)).toBe(text));
 
 test.each(['', 'a', 'ab'])('a secret is hidden in the Base64 of a longer text, after %j', (start) => {

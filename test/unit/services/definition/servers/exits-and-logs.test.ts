@@ -98,6 +98,16 @@ test('a history decides only the patterns that its run has searched for', () => 
   expect(verdicts).toEqual(['violated', 'holds', 'unknown', 'unknown']);
 });
 
+test('a host whose output cannot be read leaves noLogLine undecided', () => {
+  const guarantee = noLogLine(/deadlock/);
+  const entries: Entry[] = [];
+  for (const host of ['n1', 'n2']) {
+    const sink = { record: (f: string, value: unknown) => entries.push([host, f, value]), caveat() {}, show() {} };
+    new LogWatcher({ nodes, workload: 'lin-kv', guarantees: [guarantee] }, host, host === 'n1', sink).end();
+  }
+  expect(guarantee.check(historyOf(entries))).toMatchObject({ verdict: 'unknown', reason: /n2.*"roles"/ });
+});
+
 test('noLogLine refuses an unknown role', () => {
   const guarantees = [noLogLine(/x/, { roles: ['m'] })];
   expect(() => defineTest({ nodes: { n: etcd() }, workload: workloads.uniqueIds(), guarantees })).toThrow('role');
