@@ -4,7 +4,9 @@ import { expect, test } from 'vitest';
 import { writeProject } from '../helpers/project.ts';
 import { runBuiltCli } from '../helpers/run-built-cli.ts';
 
-const TICKETS = readFileSync(new URL('../fixtures/tickets.ts', import.meta.url), 'utf8');
+/** A model may not send signals, so the function is taken beforehand. */
+const TICKETS = `globalThis.pressCtrlC = process._kill.bind(process, process.pid, 2);
+${readFileSync(new URL('../fixtures/tickets.ts', import.meta.url), 'utf8')}`;
 const PATIENT = { CAPCHECK_MAX_STEP_SECONDS: '100000' };
 
 const service = (handler: string, rest = '') => ({
@@ -23,28 +25,28 @@ const slowModel = (atStart = '') => ({
   'model.ts': TICKETS.replace(
     '*next(): Task<number> {',
     `*next(): Task<number> { if (this.#last === 0) { ${atStart} }
-      for (let i = 0; i < 1e5; i++) { Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 20); yield* this.#host.sleep(1); }`,
+      for (let i = 0; i < 1e5; i++) { for (let j = 0; j < 1e7; j++); yield* this.#host.sleep(1); }`,
   ),
 });
-const CTRL_C = `process.kill(process.pid, 'SIGINT');`;
+const CTRL_C = 'globalThis.pressCtrlC();';
 const RUN = 'run test.mjs --faults none';
 
 const capcheck = (files: Record<string, string>, command: string) =>
   runBuiltCli(command.split(' '), { cwd: writeProject(files), env: PATIENT });
 
-test.concurrent.for(['--seed 1', '--seeds 1..4 --workers 2'])('--max-time ends the runs of a model, with %s', async (flags) => {
+test.for(['--seed 1', '--seeds 1..4 --workers 2'])('--max-time ends the runs of a model, with %s', async (flags) => {
   const { code, out } = await capcheck(slowModel(), `${RUN} ${flags} --max-time 1s`);
   expect(code).toBe(2);
   expect(out).not.toContain('holds');
 });
 
-test.concurrent('Ctrl-C ends the run of a model in the main thread, with a report', async () => {
+test('Ctrl-C ends the run of a model in the main thread, with a report', async () => {
   const { code, err } = await capcheck(slowModel(CTRL_C), `${RUN} --seed 1`);
   expect(code).toBe(130);
   expect(err).toContain('interrupted');
 });
 
-test.concurrent('--max-time ends the first run of a service', async () => {
+test('--max-time ends the first run of a service', async () => {
   const { code, err } = await capcheck(service(`/^(a+)+$/.test('a'.repeat(60) + '!');`), `${RUN} --max-time 1s`);
   expect(code).toBe(2);
   expect(err).toContain('stopped in the middle of a run, at the time limit');
@@ -59,20 +61,20 @@ const withCheck = (check: string) => ({
   ),
 });
 
-test.concurrent('--max-time and Ctrl-C end a check', async () => {
+test('--max-time and Ctrl-C end a check', async () => {
   expect(await capcheck(withCheck('for (;;);'), `${RUN} --seed 1 --max-time 1s`)).toMatchObject({ code: 2 });
   // The process ends by the signal.
   expect(await capcheck(withCheck(`${CTRL_C} for (;;);`), `${RUN} --seed 1`)).toMatchObject({ code: null });
 });
 
-test.concurrent('Ctrl-C ends the tracing of a failure, and keeps its case', async () => {
+test('Ctrl-C ends the tracing of a failure, and keeps its case', async () => {
   const files = withCheck('checks++;');
   files['model.ts'] = files['model.ts'].replace(
     '*next(): Task<number> {',
     `*next(): Task<number> { if (checks === 1) { checks++; ${CTRL_C} }
-      while (checks > 0) { Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 20); yield* this.#host.sleep(1); }`,
-  );
-  const { out } = await capcheck(files, `${RUN} --variant stands-still --seed 1`);
+      while (checks > 0) { for (let j = 0; j < 1e7; j++); yield* this.#host.sleep(1); }`,
+  ).replace('step: 1', 'step: 0');
+  const { out } = await capcheck(files, `${RUN} --seed 1 --out reports`);
   expect(out).toMatch(/^reproduce: npx capcheck replay reports\/cases\/\S+\.json/m);
 });
 

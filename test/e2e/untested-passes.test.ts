@@ -11,9 +11,9 @@ const RUNTIME = JSON.stringify(fileURLToPath(entryFile('api/runtime')));
 test('a replay does not pass if the event of its fault never comes', async () => {
   const correct = readFileSync(new URL('../fixtures/tickets.ts', import.meta.url), 'utf8');
   const buggy = correct.replace('.at(-1) ?? 0', '.at(0) ?? 0');
-  const when = { event: 'message', kind: 'reply to next', node: 'n1', number: 3 };
+  const when = { event: 'message', kind: 'reply to next', node: 'n1', to: 'c1', number: 3 };
   const steps = [{ when, fault: 'crash', target: { servers: ['n1'] }, for: '50ms' }];
-  const scenario = JSON.stringify({ format: 'capcheck-scenario/1', name: 'late', steps });
+  const scenario = JSON.stringify({ format: 'capcheck-scenario/1', name: 'late', description: 'a crash after a reply', steps });
   const cwd = writeProject({ 'model.ts': buggy, 'late.json': scenario });
   const capcheck = (command: string) => runBuiltCli(command.split(' '), { cwd });
   const { out } = await capcheck('run model.ts --scenario late.json --seed 1 --no-shrink');

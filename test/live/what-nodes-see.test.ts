@@ -62,7 +62,7 @@ async function runCarelessly(context: TestContext, command: string, variant: str
   expect(output).not.toMatch(/SHOP_MOTTO|plain words/);
   expect(MINE.filter((name) => existsSync(join(home, name)))).toEqual(MINE);
   expect(readFileSync(join(cwd, 'data/items.log'), 'utf8')).toBe('left over\n');
-  if (!variant.endsWith('program')) expect(finished.out).toContain('the real contents of data/items.log');
+  if (!variant.endsWith('program')) expect(finished.out).toMatch(/the real contents of .*data\/items\.log/);
 }
 
 test.for([

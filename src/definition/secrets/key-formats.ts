@@ -40,12 +40,14 @@ const WEBHOOK =
 /** No format is shorter than `whsec_` with eight characters. */
 const MIN_KEY_LENGTH = 14;
 
+const NO_ESCAPE = String.raw`(?!(?<=\\)[nrt]|(?<=%)[\dA-F]{2}|(?<=[[;])\d{1,3}m)`;
+const NO_WORD = String.raw`(?!(?:[a-z]{3,}|\d+)(?![A-Za-z\d]))`;
 /**
  * The general rule: a prefix, and the beginning of what follows it. That part is longer than the ids of most APIs, and
  * ends before a plain word or number, as in `pi_ID/confirm`.
  */
 const PREFIXED = new RegExp(
-  String.raw`${START}[A-Za-z\d]{1,20}[_.~-](?=((?:[A-Za-z\d]|[+/=_.-](?!(?:[a-z]{2,}|\d+)(?![A-Za-z\d]))){30,64}))`,
+  String.raw`${START}${NO_ESCAPE}[A-Za-z\d]{1,20}[_.~-]${NO_WORD}(?=((?:[A-Za-z\d]|[+/=_.-]${NO_WORD}){30,64}))`,
   'g',
 );
 const REST_OF_KEY = /[\w+/=~-]*(?:\.[\w+/=~-]+)*/y;

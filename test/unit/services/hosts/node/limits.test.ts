@@ -39,13 +39,13 @@ test.for(Object.keys(NODE_LIMITS))('a run notes the limit %s', async (name, { sk
 test('the modules in NODE_OPTIONS are loaded before the program', async () => {
   const files = {
     'app.cjs': `setInterval(() => {}, 1e6); if (globalThis.loaded !== 'ab') process.memoryUsage();`,
-    'my a.cjs': `globalThis.loaded = 'a';`,
-    'b.mjs': `globalThis.loaded += 'b';`,
+    'lib/my a.cjs': `globalThis.loaded = 'a';`,
+    'lib/b.mjs': `globalThis.loaded += 'b';`,
   };
   const limitsWith = async (NODE_OPTIONS: string) =>
     (await runPrograms(files, { process: { env: { NODE_OPTIONS } } })).limits;
-  expect(await limitsWith('--import=./b.mjs -r "./my a.cjs"')).toEqual([]);
-  expect(await limitsWith('--import ./b.mjs')).toEqual([describeLimit('node-measurements', ['app'])]);
+  expect(await limitsWith('--import=./lib/b.mjs -r "./lib/my a.cjs"')).toEqual([]);
+  expect(await limitsWith('--import ./lib/b.mjs')).toEqual([describeLimit('node-measurements', ['app'])]);
 });
 
 test.for([
