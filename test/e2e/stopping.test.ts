@@ -28,7 +28,7 @@ const slowModel = (atStart = '') => ({
       for (let i = 0; i < 1e5; i++) { for (let j = 0; j < 1e7; j++); yield* this.#host.sleep(1); }`,
   ),
 });
-const CTRL_C = 'globalThis.pressCtrlC();';
+const CTRL_C = 'globalThis.pressCtrlC?.(); delete globalThis.pressCtrlC;';
 const RUN = 'run test.mjs --faults none';
 
 const capcheck = (files: Record<string, string>, command: string) =>
@@ -69,11 +69,13 @@ test('--max-time and Ctrl-C end a check', async () => {
 
 test('Ctrl-C ends the tracing of a failure, and keeps its case', async () => {
   const files = withCheck('checks++;');
-  files['model.ts'] = files['model.ts'].replace(
-    '*next(): Task<number> {',
-    `*next(): Task<number> { if (checks === 1) { checks++; ${CTRL_C} }
+  files['model.ts'] = files['model.ts']
+    .replace(
+      '*next(): Task<number> {',
+      `*next(): Task<number> { if (checks === 1) { checks++; ${CTRL_C} }
       while (checks > 0) { for (let j = 0; j < 1e7; j++); yield* this.#host.sleep(1); }`,
-  ).replace('step: 1', 'step: 0');
+    )
+    .replace('step: 1', 'step: 0');
   const { out } = await capcheck(files, `${RUN} --seed 1 --out reports`);
   expect(out).toMatch(/^reproduce: npx capcheck replay reports\/cases\/\S+\.json/m);
 });

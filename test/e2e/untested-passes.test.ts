@@ -13,7 +13,12 @@ test('a replay does not pass if the event of its fault never comes', async () =>
   const buggy = correct.replace('.at(-1) ?? 0', '.at(0) ?? 0');
   const when = { event: 'message', kind: 'reply to next', node: 'n1', to: 'c1', number: 3 };
   const steps = [{ when, fault: 'crash', target: { servers: ['n1'] }, for: '50ms' }];
-  const scenario = JSON.stringify({ format: 'capcheck-scenario/1', name: 'late', description: 'a crash after a reply', steps });
+  const scenario = JSON.stringify({
+    format: 'capcheck-scenario/1',
+    name: 'late',
+    description: 'a crash after a reply',
+    steps,
+  });
   const cwd = writeProject({ 'model.ts': buggy, 'late.json': scenario });
   const capcheck = (command: string) => runBuiltCli(command.split(' '), { cwd });
   const { out } = await capcheck('run model.ts --scenario late.json --seed 1 --no-shrink');
@@ -22,7 +27,9 @@ test('a replay does not pass if the event of its fault never comes', async () =>
   writeFileSync(join(cwd, 'model.ts'), buggy.replaceAll("'next'", "'take'"));
   const renamed = await capcheck(replay);
   expect(renamed.code).toBe(2);
-  expect(renamed.out).toMatch(/^not tested: .* "reply to next" from n1.*\n.*npx capcheck run tickets --module model\.ts$/m);
+  expect(renamed.out).toMatch(
+    /^not tested: .* "reply to next" from n1.*\n.*npx capcheck run tickets --module model\.ts$/m,
+  );
 
   writeFileSync(join(cwd, 'model.ts'), correct);
   expect(await capcheck(replay)).toMatchObject({ code: 0, out: expect.stringMatching(/^gone in (\d+) of \1 runs/) });

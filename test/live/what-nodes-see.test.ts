@@ -78,7 +78,13 @@ test.for([
   await runCarelessly(context, command, variant, true);
 });
 
-test.for(['hosted', 'supervised', 'hosted-program'])('nor does a live %s node without namespaces', async (variant, context) => {
-  context.skip(restrictWrites(temporaryFolder(context.onTestFinished)).prefix.length === 0, 'requires Landlock and cc');
-  await runCarelessly(context, 'live', variant, false);
-});
+test.for(['hosted', 'supervised', 'hosted-program'])(
+  'nor does a live %s node without namespaces',
+  async (variant, context) => {
+    context.skip(
+      restrictWrites(temporaryFolder(context.onTestFinished)).prefix.length === 0,
+      'requires Landlock and cc',
+    );
+    await runCarelessly(context, 'live', variant, false);
+  },
+);

@@ -44,7 +44,10 @@ export function diagnose<Failure extends FailureCase & CheckedRun>(
   }
 }
 
-function diagnoseInFull<Failure extends FailureCase & CheckedRun>(system: System, failure: Failure): Failure & FailureCase {
+function diagnoseInFull<Failure extends FailureCase & CheckedRun>(
+  system: System,
+  failure: Failure,
+): Failure & FailureCase {
   const { run, explanation, codeVersion } = failure;
   const { variant } = run.plan;
   const view = caseViewOf(failure, system);

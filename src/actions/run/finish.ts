@@ -243,7 +243,9 @@ async function keepPrices(
   for (const { system } of scores.filter((one) => isBug(one) && one.cap && one.score.verdict !== 'violated')) {
     if (isReportWanted !== true || terminal.signal.aborted || hasPassed(deadline)) break;
     const { keepPrice } = await import('../overview/examples.ts');
-    const price = await keepPrice(systemNamed(systems, system), results, directory, finished, terminal).catch(ifStopped);
+    const price = await keepPrice(systemNamed(systems, system), results, directory, finished, terminal).catch(
+      ifStopped,
+    );
     if (price !== undefined) prices.push(price);
   }
   return prices;

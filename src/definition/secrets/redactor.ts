@@ -44,6 +44,8 @@ interface Pass {
   other(text: string): string;
   /** Cached results for strings without a secret name, since most strings occur many times. */
   readonly results: Map<string, string>;
+  /** Cached results of `#isPlainText`. */
+  readonly plain: Map<string, boolean>;
 }
 
 /**
@@ -74,7 +76,7 @@ export class Redactor {
         if (this.#isSecret(inner, value.slice(start, end), isNested)) this.#remember(value.slice(start, end), inner);
       return value;
     };
-    this.#map(data, '', { secret, other: (text) => text, results: new Map() });
+    this.#map(data, '', { secret, other: (text) => text, results: new Map(), plain: new Map() });
     return this;
   }
 
@@ -98,7 +100,7 @@ export class Redactor {
       return placeholderOf(known?.end === value.length ? known.secret : value, this.#key);
     };
     const other = (text: string): string => this.#known.replaceIn(text, this.#key);
-    return this.#map(data, '', { secret, other, results: new Map() }) as T;
+    return this.#map(data, '', { secret, other, results: new Map(), plain: new Map() }) as T;
   }
 
   /**
@@ -145,9 +147,26 @@ export class Redactor {
     if (typeof data === 'number' || typeof data === 'bigint')
       return this.#isListed(name) && this.#isSecret(name, String(data)) ? pass.secret(String(data), name) : data;
     if (typeof data !== 'object' || data === null) return data;
+    if (above === '' && this.#isPlain(name, pass) && this.#isPlain(data, pass)) return data;
     if (!Array.isArray(data)) return this.#mapFields(data as Record<string, unknown>, name, pass, above);
     const items = data.map((item) => this.#map(item, name, pass, above));
     return items.every((item, i) => Object.is(item, data[i])) ? data : items;
+  }
+
+  /** A quick test for data that neither holds nor names a secret, as nearly all entries of a history do. */
+  #isPlain(data: unknown, pass: Pass): boolean {
+    if (typeof data === 'string') return pass.plain.getOrInsertComputed(data, () => this.#isPlainText(data, pass));
+    if (typeof data !== 'object' || data === null) return true;
+    if (Array.isArray(data)) return data.every((item) => this.#isPlain(item, pass));
+    for (const field in data)
+      if (!this.#isPlain(field, pass) || !this.#isPlain(Reflect.get(data, field), pass)) return false;
+    return true;
+  }
+
+  #isPlainText(text: string, pass: Pass): boolean {
+    const mayName = /^\w*$/.test(text) ? isSensitive(text, this.#listed) : mayNameSecret(text, this.#listed);
+    // JSON may spell a secret with escapes.
+    return !mayName && !text.includes('\\') && findKeys(text).length === 0 && pass.other(text) === text;
   }
 
   #mapFields(fields: Readonly<Record<string, unknown>>, outerName: string, pass: Pass, above: string): unknown {

@@ -45,7 +45,11 @@ export function inPlaceProber(system: System, start?: () => Prober): Prober {
 export function threadProber(modules: readonly Module[], workers: number): Prober {
   const options = { name: 'probeTask', workerData: { modules } };
   const pool = startThreads<ProbeTask, Probe>(entryFile(PROGRAMS.batchWorker), workers, options);
-  return { workers, probe: (task) => awaitUntilStopped(pool.run(task)), close: () => pool.on('error', () => undefined).destroy() };
+  return {
+    workers,
+    probe: (task) => awaitUntilStopped(pool.run(task)),
+    close: () => pool.on('error', () => undefined).destroy(),
+  };
 }
 
 /** Options of `repeatingProber`. */

@@ -66,7 +66,9 @@ export async function runLive(test: ServiceTest, plan: Plan, options: RunContext
   const testLayers = overlays?.layers ?? [];
   // Remote servers get copies on their machines, and the connections to them need the user's real files.
   const needsCopy = overlays === undefined && test.live.machines === undefined;
-  const restriction = needsCopy ? restrictWrites(makeTemporaryFolder('capcheck-', parentFolder(OWN_FOLDER_BYTES)), kept) : undefined;
+  const restriction = needsCopy
+    ? restrictWrites(makeTemporaryFolder('capcheck-', parentFolder(OWN_FOLDER_BYTES)), kept)
+    : undefined;
   const confinement = restriction?.prefix ?? [...(prefix ?? []), ...inOverlays];
   const driver = startDriver(confinement, hasNamespaces, {
     ...trust,

@@ -93,7 +93,10 @@ class Window {
   }
 
   add({ subject, from, node }: QueuedEvent, isChained: boolean): void {
-    const first = (): { count: number; example: string } => ({ count: 0, example: `from ${from!.name} to ${node!.name}` });
+    const first = (): { count: number; example: string } => ({
+      count: 0,
+      example: `from ${from!.name} to ${node!.name}`,
+    });
     this.kinds.getOrInsertComputed((subject as Message).kind, first).count++;
     this.messages++;
     if (isChained) this.chained++;

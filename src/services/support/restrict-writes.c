@@ -21,8 +21,7 @@ struct __attribute__((packed)) path_rule {
 };
 
 static long checked(long result, const char *subject) {
-  if (result >= 0)
-    return result;
+  if (result >= 0) return result;
   perror(subject);
   exit(127);
 }
@@ -30,8 +29,7 @@ static long checked(long result, const char *subject) {
 int main(int argc, char **argv) {
   long version = checked(syscall(CREATE_RULESET, NULL, 0, ASK_VERSION), "Landlock");
   // The first version forbids every rename between two folders, which would break correct programs.
-  if (version < 2)
-    return 127;
+  if (version < 2) return 127;
   uint64_t changes = WRITE_FILE | REMOVE_AND_MAKE | MOVE_BETWEEN_FOLDERS | (version >= 3 ? TRUNCATE : 0);
   long ruleset = checked(syscall(CREATE_RULESET, &changes, sizeof changes, 0), "Landlock");
   int i = 1;

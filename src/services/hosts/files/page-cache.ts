@@ -87,7 +87,9 @@ export abstract class PageCache implements DiskFiles {
 
   /** The real files that the host has changed its copy of. */
   leftovers(): readonly string[] {
-    return this.changedPaths().filter(isLeftover).map((path) => this.#shown(path));
+    return this.changedPaths()
+      .filter(isLeftover)
+      .map((path) => this.#shown(path));
   }
 
   endSetup(): void {

@@ -8,7 +8,8 @@ const isUnwatched = isUnderTest && Reflect.get(process, Symbol.for('capcheck.ign
 let hasReported = false;
 
 /** The clients of a test have no data folder, but their assertions count too. */
-const checksAgreement = isUnderTest || (typeof process !== 'undefined' && Symbol.for('capcheck.checksAgreement') in process);
+const checksAgreement =
+  isUnderTest || (typeof process !== 'undefined' && Symbol.for('capcheck.checksAgreement') in process);
 
 function asData(_key: string, value: unknown): unknown {
   if (value instanceof Map) return Object.fromEntries(value);

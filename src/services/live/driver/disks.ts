@@ -33,7 +33,9 @@ export function parentFolder(reservedBytes = 0): string {
   const folder = resolve(tmpdir());
   const isOpen = (path: string): boolean =>
     (statSync(path).mode & 0o001) !== 0 && (path === '/' || isOpen(dirname(path)));
-  return Buffer.byteLength(folder) + reservedBytes <= MAX_PARENT_BYTES && (!canBecomeNobody() || isOpen(folder)) ? folder : '/tmp';
+  return Buffer.byteLength(folder) + reservedBytes <= MAX_PARENT_BYTES && (!canBecomeNobody() || isOpen(folder))
+    ? folder
+    : '/tmp';
 }
 
 /** Like `chown -R`, which may not be on the PATH. Does not follow symbolic links. */

@@ -52,7 +52,7 @@ async function run({
     const [changed = dirname(test.file), real = dirname(origin.file)] = testLayers;
     // Remote servers change copies on their own machines.
     if (changed !== real)
-    leftovers = () => [changed, ...cluster!.disks.layers].flatMap((one) => findLeftovers(one, real, loadedAtMillis));
+      leftovers = () => [changed, ...cluster!.disks.layers].flatMap((one) => findLeftovers(one, real, loadedAtMillis));
     return await runLivePhases(test, plan, cluster, journal);
   } catch (error) {
     return { type: 'failed', message: messageOf(error) };

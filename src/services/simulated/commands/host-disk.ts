@@ -109,7 +109,9 @@ export class HostDisk extends PageCache {
   }
 
   protected changedPaths(): readonly string[] {
-    return [...this.#changedPaths].filter((path) => path.startsWith(`${this.#folders.test}/`) || !OWN_FOLDERS.test(path));
+    return [...this.#changedPaths].filter(
+      (path) => path.startsWith(`${this.#folders.test}/`) || !OWN_FOLDERS.test(path),
+    );
   }
 
   /** Sends the active faults to the session. */

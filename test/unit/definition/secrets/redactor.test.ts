@@ -9,9 +9,12 @@ const HIDDEN = placeholderOf(SECRET);
 
 test('the key of an unknown issuer is known by its prefix and its random part', () => {
   const keys = Array.from({ length: 600 }, (_, i) => {
-    const bytes = createHash('sha512').update(String(i)).digest().subarray(0, 30 + (i % 7) * 5);
+    const bytes = createHash('sha512')
+      .update(String(i))
+      .digest()
+      .subarray(0, 30 + (i % 7) * 5);
     const body = bytes.toString((['base64', 'base64url', 'hex'] as const)[i % 3]);
-    return ['acme_', 'ak-', 'v2.'][i % 5 % 3] + body;
+    return ['acme_', 'ak-', 'v2.'][(i % 5) % 3] + body;
   });
   const missed = keys.filter((key) => redact(`rejected: ${key}.`) !== `rejected: ${placeholderOf(key)}.`);
   // Random text sometimes looks like words.
