@@ -45,7 +45,7 @@ const PROJECT = {
     export const supervisedProgram = program('supervisor');`,
 };
 
-async function runCarelessly(context: TestContext, command: string, variant: string, hasNamespaces: boolean) {
+async function expectNoHarm(context: TestContext, command: string, variant: string, hasNamespaces: boolean) {
   const [cwd, home, tools] = [1, 2, 3].map(() => temporaryFolder(context.onTestFinished)) as [string, string, string];
   writeProject(PROJECT, cwd);
   writeProject(Object.fromEntries(MINE.map((name) => [name, 'mine'])), home);
@@ -75,7 +75,7 @@ test.for([
   ['live', 'hosted-program'],
 ] as const)('under %s, a %s node leaks no variable and loses no file', async ([command, variant], context) => {
   context.skip(inOwnLoopback() === undefined || whyNoHosts() !== undefined, 'requires namespaces and the supervisor');
-  await runCarelessly(context, command, variant, true);
+  await expectNoHarm(context, command, variant, true);
 });
 
 test.for(['hosted', 'supervised', 'hosted-program'])(
@@ -85,6 +85,6 @@ test.for(['hosted', 'supervised', 'hosted-program'])(
       restrictWrites(temporaryFolder(context.onTestFinished)).prefix.length === 0,
       'requires Landlock and cc',
     );
-    await runCarelessly(context, 'live', variant, false);
+    await expectNoHarm(context, 'live', variant, false);
   },
 );
