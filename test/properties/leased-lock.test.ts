@@ -2,11 +2,13 @@ import { expect, test } from 'vitest';
 import { type Reentry, workloads } from '../../src/api/index.ts';
 import { History, type Invocation } from '../../src/history/history.ts';
 import { historyFrom, type OperationRecord } from '../../src/history/read.ts';
+import { operationsOf } from '../helpers/declared-operations.ts';
 import { shapeOf } from '../helpers/linearizability/compare-with-brute-force.ts';
 import { randomHistory, type Subject } from '../helpers/linearizability/random-history.ts';
 import { scaled } from '../helpers/scale.ts';
 
 const MILLI = 1e6;
+const OPERATIONS = operationsOf('leased-lock');
 
 interface Server {
   readonly clock: number;
@@ -60,7 +62,7 @@ function isPossible(history: History, reentry: Reentry): boolean {
 const careless = (durations: readonly number[]): Subject<number> => ({
   initial: 1,
   request: (random) => ({
-    f: random.pick(['acquire', 'acquire', 'acquire', 'renew', 'release', 'release']),
+    f: random.pick(['acquire', 'acquire', 'release', ...OPERATIONS]),
     argument: { owner: random.pick(['a', 'a', 'b', 'b', 'c']), ttlMillis: random.pick(durations) },
   }),
   answer: (token) => ({ state: token + 1, result: token }),

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { streamDelivery } from '../../src/checkers/stream/stream-delivery.ts';
+import { expectEveryOperation } from '../helpers/declared-operations.ts';
 import { Random } from '../helpers/linearizability/random.ts';
 import { compare, SUBJECTS, textOf } from '../helpers/messaging/compare.ts';
 import { randomRun } from '../helpers/messaging/random-run.ts';
@@ -17,6 +18,12 @@ test.each(SUBJECTS)('$name: the check agrees with a search of all executions, of
   }
   for (const kind of ['valid', 'invalid'])
     expect(results.filter((result) => result === kind).length / results.length).toBeGreaterThan(0.15);
+});
+
+test.each(['stream', 'queue', 'payments'])('the stores have every operation of %s', (workload) => {
+  const subjects = SUBJECTS.filter(({ name }) => name.startsWith(workload));
+  const histories = subjects.flatMap((subject) => Array.from({ length: 50 }, (_, seed) => compare(subject, seed).history));
+  expectEveryOperation(workload, histories);
 });
 
 test.each([false, true])('long streams with atLeastOnce %s: only a buggy store is reported', (atLeastOnce) => {

@@ -90,8 +90,10 @@ export class Ledger {
   readonly #columns = new Set<string>();
   /** The `FIXED_FIELDS` that have been shown. */
   readonly #shownNames = new Set<string>();
-  /** For each payment whose row has the id of another, that one and the list. */
-  readonly #sharedIds = new Map<Payment, readonly [Payment, Invocation]>();
+  /** The first payment that a reply or a row gave each `id`, in any account. */
+  readonly #owners = new Map<unknown, Payment>();
+  /** For each payment that was given the id of another, that one and the operation. */
+  readonly #sharedIds = new Map<Payment, { readonly owner: Payment; readonly id: unknown; readonly by: Invocation }>();
   readonly #unpaid = new Map<string, UnpaidRow>();
   readonly #changes = new Map<Payment, ShownField>();
   /** For each account, the lists that are marked as final. */
@@ -122,6 +124,7 @@ export class Ledger {
     if (paymentStatus(reply, result) === 'pending') payment.acceptedBy ??= attempt;
     else payment.provenBy ??= attempt;
     this.#show(payment, reply, attempt);
+    this.#claimId(payment, reply, attempt);
   }
 
   /**
@@ -141,7 +144,6 @@ export class Ledger {
     });
     const paid: Fields[] = [];
     const listed: Payment[] = [];
-    const byId = new Map<unknown, Payment>();
     for (const [payment, own] of Map.groupBy(rows, (one) => one.payment)) {
       const live = own.filter(({ status }) => status !== 'failed').length;
       // An accepted payment must be listed, whatever has become of it.
@@ -168,10 +170,7 @@ export class Ledger {
         // The rows of a duplicate have different ids, which is no further anomaly.
         if (live === 1) this.#show(payment, row, list);
         if (status === 'refunded') payment.refundedIn ??= list;
-        const id = identityOf(row['id'] ?? null);
-        const owner = byId.get(id) ?? payment;
-        if (owner !== payment) this.#sharedIds.set(payment, [owner, list]);
-        if ((row['id'] ?? null) !== null) byId.set(id, owner);
+        this.#claimId(payment, row, list);
         listed.push(payment);
         paid.push(asked);
       }
@@ -242,9 +241,12 @@ export class Ledger {
         return sentence`${list} lists ${cite.value(payment.key)} as ${status}${times}, but ${reason}.`;
       });
     }
-    for (const [{ key }, [other, list]] of this.#sharedIds)
+    for (const [{ key }, { owner, id, by }] of this.#sharedIds)
       findings.add('shared-id', () => {
-        return sentence`${list} lists ${cite.value(other.key)} and ${cite.value(key)} with the same id, so only one of them was paid.`;
+        const first = firstShown(owner, 'id');
+        const where =
+          first !== undefined && first.by !== by && sameValue(first.value, id) ? sentence` in ${first.by}` : sentence``;
+        return sentence`${by} gives ${cite.value(key)} the id ${cite.value(id)}, which another payment, ${cite.value(owner.key)}, has${where}.`;
       });
     for (const [payment, { name, value, by }] of this.#changes) {
       const first = firstShown(payment, name)!;
@@ -279,6 +281,12 @@ export class Ledger {
     this.#byId[id] = payment;
     this.payments.push(payment);
     return payment;
+  }
+
+  #claimId(payment: Payment, { id = null }: Fields, by: Invocation): void {
+    if (id === null) return;
+    const owner = this.#owners.getOrInsert(identityOf(id), payment);
+    if (owner !== payment) this.#sharedIds.getOrInsert(payment, { owner, id, by });
   }
 
   #show(payment: Payment, fields: Fields, by: Invocation): void {

@@ -62,7 +62,7 @@ const REQUEST_RULES: CallRules = {
 
 const ANOMALIES = {
   'wrong-status': 'A payment is listed with a status that contradicts what its client asked for or was told.',
-  'shared-id': 'Two requests with different keys are listed as the same payment.',
+  'shared-id': 'Two different payments were given the same id.',
   'refund-without-charge': 'A charge was refunded that had not happened.',
   'over-refund': 'The refunds of a charge add up to more than its amount.',
 };

@@ -3,9 +3,15 @@ import type { History, Invocation } from '../../history/history.ts';
 import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
 import { Findings } from '../core/findings.ts';
 import type { Guarantee } from '../core/guarantee.ts';
-import { type Access, type KeyOperations, readAccesses, REGISTER_OPERATIONS } from '../core/operations/accesses.ts';
+import {
+  type Access,
+  type Entry,
+  type KeyOperations,
+  readAccesses,
+  REGISTER_OPERATIONS,
+} from '../core/operations/accesses.ts';
 import { initialValueOf, type InitialValues } from '../core/operations/initial-values.ts';
-import { mayPrecede } from '../core/operations/precedence.ts';
+import { endOf, mayPrecede } from '../core/operations/precedence.ts';
 import type { Verdict } from '../core/verdict.ts';
 
 /**
@@ -43,6 +49,7 @@ function check(history: History, operations: KeyOperations, initial: InitialValu
   const compared = writes.flatMap((write) =>
     write.operation.outcome === 'ok' ? [{ ...write, value: write.expected }] : [],
   );
+  const unfounded = findUnfounded(writes, initial);
   const found = [...reads, ...compared].filter(({ value }) => value !== null && value !== undefined);
   for (const read of found) {
     if (sameValue(read.value, initialValueOf(initial, read.key))) continue;
@@ -53,8 +60,13 @@ function check(history: History, operations: KeyOperations, initial: InitialValu
       findings.add('phantom-value', () => sentence`${describe(read)}, but no client had written that value there.`);
     else if (writer.outcome === 'fail')
       findings.add('failed-value', () => sentence`${describe(read)}, although ${writer} failed.`);
+    else if (unfounded(read))
+      findings.add(
+        'phantom-value',
+        () => sentence`${describe(read)}, although ${writer} could not have found the value that it expected.`,
+      );
   }
-  for (const read of reads) {
+  for (const read of [...reads, ...compared]) {
     const first = initialValueOf(initial, read.key);
     if (read.value !== null || first === null) continue;
     const deletion = writers.get(nameOf(read));
@@ -69,7 +81,33 @@ function check(history: History, operations: KeyOperations, initial: InitialValu
   return findings.verdict(exercised, found.length === 0 ? 'no read returned a value' : undefined);
 }
 
-function nameOf({ key, value }: Access): string {
+/**
+ * A conditional write can take effect only after a write of the value that it expects. Returns a test for reads that
+ * ended before any write of their value could have taken effect.
+ */
+function findUnfounded(writes: readonly Access[], initial: InitialValues | undefined): (read: Access) => boolean {
+  if (writes.every(({ expected }) => expected === undefined)) return () => false;
+  const possibleFrom = new Map<string, number>();
+  const waiting = new Map<string, Access[]>();
+  for (const write of writes) {
+    const { operation, key, expected } = write;
+    if (operation.outcome === 'fail') continue;
+    const needed = nameOf({ key, value: expected ?? null });
+    if (expected !== undefined && !sameValue(expected, initialValueOf(initial, key)) && !possibleFrom.has(needed)) {
+      waiting.getOrInsert(needed, []).push(write);
+      continue;
+    }
+    const names = [nameOf(write)];
+    for (const name of names) {
+      if (possibleFrom.has(name)) continue;
+      possibleFrom.set(name, operation.invoke.index);
+      for (const next of waiting.get(name) ?? []) names.push(nameOf(next));
+    }
+  }
+  return (read) => (possibleFrom.get(nameOf(read)) ?? Infinity) > endOf(read.operation);
+}
+
+function nameOf({ key, value }: Entry): string {
   return `${canonicalText(key)} ${canonicalText(value)}`;
 }
 

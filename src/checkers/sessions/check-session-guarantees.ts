@@ -1,5 +1,5 @@
 import { canonicalText } from '../../history/canonical.ts';
-import type { History, Invocation } from '../../history/history.ts';
+import type { History } from '../../history/history.ts';
 import type { Operation, Process } from '../../history/operation.generated.ts';
 import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
 import { partitionPoint } from '../../support/binary-search.ts';
@@ -8,8 +8,13 @@ import { Findings } from '../core/findings.ts';
 import type { Guarantee, Measure, Tradeoff } from '../core/guarantee.ts';
 import { type KeyOperations, REGISTER_OPERATIONS } from '../core/operations/accesses.ts';
 import { acknowledgedAt } from '../core/operations/precedence.ts';
-import { traceAccesses, type TracedAccess } from '../core/operations/reads-from.ts';
-import { resultOf } from '../core/operations/values.ts';
+import {
+  comparedAt,
+  type Effects,
+  traceAccesses,
+  type TracedAccess,
+  type TracedWrite,
+} from '../core/operations/reads-from.ts';
 import { type Verdict, verdictOf } from '../core/verdict.ts';
 
 /** Terry et al., "Session Guarantees for Weakly Consistent Replicated Data", 1994. */
@@ -52,22 +57,26 @@ export function sessionAnomalies(operations: KeyOperations = REGISTER_OPERATIONS
 }
 
 /**
- * One version of a register, with its value and its writer. `writer` is undefined for the initial value, and for an
+ * One version of a register, with its value and its writer. `write` is undefined for the initial value, and for an
  * absent key that may be the result of any of several deletes.
  */
 interface Version {
   readonly key: unknown;
   readonly value: unknown;
-  readonly writer: Invocation | undefined;
   readonly client: Process | undefined;
   /** The invocation index of the write, or -1 if there is none. */
   readonly writtenAt: number;
   /** The history index by which the version had definitely been written, or -1 for the initial version. */
   readonly writtenBy: number;
+  readonly write: TracedWrite | undefined;
 }
 
-/** Identifies a read by its completion index and its client. A client is represented by its first process. */
-type Read = Pick<Operation, 'index' | 'process'>;
+/** Identifies a read by its last entry and its client. A client is represented by its first process. */
+interface Read extends Pick<Operation, 'index' | 'process'> {
+  /** Its position among the accesses of its client. */
+  readonly at: number;
+  readonly isComparison: boolean;
+}
 
 /** Tracks the versions of one register that a client has accessed. Reads and writes use separate instances. */
 class Accesses {
@@ -76,13 +85,20 @@ class Accesses {
   readonly #indices: number[] = [];
   readonly #newest: Version[] = [];
   #firstAt: Map<Version, number> | undefined;
+  /** The writes that an accessed version follows through conditional writes, although real time doesn't show it. */
+  #replaced: Map<TracedWrite | undefined, { readonly index: number; readonly by: Version }> | undefined;
 
-  add(index: number, version: Version): void {
+  add(index: number, version: Version, acknowledged: Effects): void {
     this.last = version;
     this.#firstAt ??= new Map();
     if (!this.#firstAt.has(version)) this.#firstAt.set(version, index);
+    for (let old = version.write?.replaced; old !== undefined; old = old.replaced) {
+      this.#replaced ??= new Map();
+      if (this.#replaced.has(old) || (acknowledged.get(old.operation)?.index ?? Infinity) < notBefore(version)) break;
+      this.#replaced.set(old, { index, by: version });
+    }
     const newest = this.#newest.at(-1);
-    if (newest !== undefined && version.writtenAt <= newest.writtenAt) return;
+    if (newest !== undefined && notBefore(version) <= notBefore(newest)) return;
     this.#indices.push(index);
     this.#newest.push(version);
   }
@@ -93,6 +109,14 @@ class Accesses {
     if (length === 0) return undefined;
     if (indices[length - 1]! < index) return this.#newest[length - 1];
     return this.#newest[partitionPoint(0, length, (i) => indices[i]! < index) - 1];
+  }
+
+  /** A version that was accessed before an index, and is certainly newer than the given one. */
+  newerBefore(index: number, version: Version): Version | undefined {
+    const newest = this.newestBefore(index);
+    if (newest !== undefined && isOlder(version, newest)) return newest;
+    const replaced = this.#replaced?.get(version.write);
+    return replaced !== undefined && replaced.index < index ? replaced.by : undefined;
   }
 
   hasBefore(index: number, version: Version): boolean {
@@ -139,7 +163,8 @@ const WHY_VACUOUS: Readonly<Record<SessionGuarantee, string>> = {
  * writer had previously written (monotonic writes) or read (writes follow reads), in any register.
  *
  * A version counts as older than another only if its write was acknowledged before the other write began. For an absent
- * key, that must be true of every delete. A client's write is also newer than the versions that it had read.
+ * key, that must be true of every delete. A client's write is also newer than the versions that it had read. A `cas`
+ * that took effect has read the value that it expected, and is newer than that value for every client.
  * O(n log n) for a fixed number of processes per register.
  * @param operations default: the operations of the register workloads
  * @returns a verdict for each guarantee
@@ -161,7 +186,8 @@ export function checkSessionGuarantees(
 class SessionCheck {
   readonly #firstProcesses: ReadonlyMap<Process, Process>;
   /** Keyed by the version's write, or by key and value if it has no write. */
-  readonly #versions = new Map<Invocation | string, Version>();
+  readonly #versions = new Map<TracedWrite | string, Version>();
+  readonly #acknowledged: Effects;
   readonly #wrongReads = new Set<number>();
   /** Sessions, indexed by key and then by process. */
   readonly #sessions = new Map<string, Map<Process, Session>>();
@@ -174,33 +200,35 @@ class SessionCheck {
 
   constructor(history: History, operations: KeyOperations) {
     this.#firstProcesses = firstProcesses(history);
-    for (const access of traceAccesses(history, operations)) this.#add(access);
+    const { accesses, acknowledged } = traceAccesses(history, operations);
+    this.#acknowledged = acknowledged;
+    for (const access of accesses) this.#add(access);
   }
 
   get measure(): Measure {
     return { observed: this.#wrongReads.size, of: this.#counts.reads, example: this.#example };
   }
 
-  #versionOf({ key, value, register, write: writer, lastDelete }: TracedAccess, process: Process): Version {
-    if (writer !== undefined)
-      return this.#versions.getOrInsertComputed(writer, () => ({
+  #versionOf({ key, value, register, write, lastDelete }: TracedAccess): Version {
+    if (write !== undefined)
+      return this.#versions.getOrInsertComputed(write, () => ({
         key,
         value,
-        writer,
-        client: process,
-        writtenAt: writer.invoke.index,
-        writtenBy: acknowledgedAt(writer),
+        write,
+        client: this.#firstProcesses.get(write.operation.invoke.process),
+        writtenAt: write.operation.invoke.index,
+        writtenBy: this.#acknowledged.get(write.operation)?.index ?? Infinity,
       }));
-    const unwritten = { key, value, writer, client: undefined, writtenAt: -1, writtenBy: -1 };
+    const unwritten = { key, value, write, client: undefined, writtenAt: -1, writtenBy: -1 };
     // Two reads of an absent key may have seen different deletes, so each has its own version.
     if (lastDelete !== undefined) return { ...unwritten, writtenBy: acknowledgedAt(lastDelete) };
     return this.#versions.getOrInsertComputed(`${register} ${canonicalText(value)}`, () => unwritten);
   }
 
   #add(access: TracedAccess): void {
-    const { operation, isRead, register } = access;
+    const { operation, isRead, isComparison, register } = access;
     const process = this.#firstProcesses.get(operation.invoke.process)!;
-    const version = this.#versionOf(access, process);
+    const version = this.#versionOf(access);
     const sessions = this.#sessions.getOrInsertComputed(register, () => new Map<Process, Session>());
     const own = sessions.getOrInsertComputed(process, (): Session => ({
       written: new Accesses(),
@@ -208,13 +236,17 @@ class SessionCheck {
       seen: new Map(),
     }));
     this.#counts[isRead ? 'reads' : 'writes']++;
-    if (operation.outcome !== 'ok') return;
-    if (!isRead) return own.written.add(operation.invoke.index, version);
-    const read = { index: resultOf(operation).index, process };
+    const isAcknowledged = operation.outcome === 'ok';
+    if (!isRead)
+      return isAcknowledged ? own.written.add(operation.invoke.index, version, this.#acknowledged) : undefined;
+    const { index } = operation.completion ?? operation.invoke;
+    const read = { index, process, at: isComparison ? comparedAt(operation) : index, isComparison };
     const seen = this.#seen.getOrInsertComputed(process, (): Seen => new Map());
     this.#compareWithOwn(read, version, own);
     this.#compareWithWriters(read, version, sessions, seen);
-    own.read.add(read.index, version);
+    // An operation that timed out may take effect after the client's next ones.
+    if (!isAcknowledged) return;
+    own.read.add(read.at, version, this.#acknowledged);
     for (const latest of [seen, own.seen]) see(latest, version);
   }
 
@@ -229,20 +261,23 @@ class SessionCheck {
       ['read-your-writes', own.written, VERBS.written],
       ['monotonic-reads', own.read, VERBS.read],
     ] as const) {
-      const due = accesses.newestBefore(read.index);
-      if (due?.writer === undefined) continue;
+      const newer = accesses.newerBefore(read.at, version);
+      const due = newer ?? accesses.newestBefore(read.at);
+      if (due?.write === undefined) continue;
       this.#count(guarantee);
       // A write replaces what its client had read, even if that value's own write timed out.
-      const wasReplaced = accesses === own.written && own.read.hasBefore(due.writtenAt, version);
-      if (wasReplaced || isOlder(version, due))
+      const wasReplaced =
+        accesses === own.written &&
+        (own.read.hasBefore(due.writtenAt, version) || own.read.newerBefore(due.writtenAt, version) !== undefined);
+      if (wasReplaced || newer !== undefined)
         this.#report(guarantee, read, () =>
           witness(read, version, [due], sentence`it had already ${verb} the newer ${citeVersion(due)}`),
         );
     }
     // Overlapping writes may take effect in either order, but a client must not see them in both orders.
     const { last = version } = own.read;
-    const isUnordered = !isOlder(last, version) && !isOlder(version, own.read.newestBefore(read.index) ?? version);
-    if (last !== version && isUnordered && own.read.hasBefore(read.index, version))
+    const isUnordered = !isOlder(last, version) && own.read.newerBefore(read.at, version) === undefined;
+    if (last !== version && isUnordered && own.read.hasBefore(read.at, version))
       this.#report('monotonic-reads', read, () =>
         witness(read, version, [last], sentence`it had already seen ${citeVersion(last)} replace that value`),
       );
@@ -259,10 +294,11 @@ class SessionCheck {
       let compared = 0;
       for (const { process, session, write, writeHere } of writers) {
         const accesses = verb === 'read' ? session.read : session.written;
-        const due = accesses.newestBefore(write.writtenAt);
+        const newer = accesses.newerBefore(write.writtenAt, version);
+        const due = newer ?? accesses.newestBefore(write.writtenAt);
         if (due === undefined) continue;
-        if (due.writer !== undefined || writeHere !== undefined) compared++;
-        const isBehind = isOlder(version, due);
+        if (due.write !== undefined || writeHere !== undefined) compared++;
+        const isBehind = newer !== undefined;
         if (!isBehind && (writeHere === undefined || !accesses.hasBefore(writeHere.writtenAt, version))) continue;
         const [later, earlier] = isBehind ? [write, due] : [writeHere!, version];
         this.#report(guarantee, read, () => {
@@ -293,9 +329,13 @@ function see(seen: Seen, version: Version): void {
   if (latest === undefined || version.writtenAt > latest.writtenAt) seen.set(process, version);
 }
 
-/** Whether a version was certainly overwritten by the other: its write completed before the other's began. */
+function notBefore({ write }: Version): number {
+  return write?.notBefore ?? -1;
+}
+
+/** Whether real time shows that a version was overwritten by the other. */
 function isOlder(version: Version, other: Version): boolean {
-  return version.writtenBy < other.writtenAt;
+  return version.writtenBy < notBefore(other);
 }
 
 /**
@@ -325,9 +365,10 @@ function firstProcesses(history: History): ReadonlyMap<Process, Process> {
  */
 function witness(read: Read, version: Version, writes: readonly Version[], why: Sentence): Sentence {
   const origin =
-    version.writer === undefined && version.value !== null ? sentence`, which no write had stored` : sentence``;
+    version.write === undefined && version.value !== null ? sentence`, which no write had stored` : sentence``;
+  const verb = read.isComparison ? sentence`replaced` : sentence`read`;
   return {
-    ...sentence`${cite.client(read.process)} read ${citeVersion(version)}${cite.entries(read)}${origin}, although ${why}.`,
+    ...sentence`${cite.client(read.process)} ${verb} ${citeVersion(version)}${cite.entries(read)}${origin}, although ${why}.`,
     operations: [...writes.map(({ writtenAt }) => writtenAt).filter((index) => index >= 0), read.index],
   };
 }

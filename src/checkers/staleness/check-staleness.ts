@@ -4,7 +4,7 @@ import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
 import { checkOptions, is, type OptionRule } from '../../support/options.ts';
 import { Findings, withEvidence } from '../core/findings.ts';
 import type { Guarantee, Tradeoff } from '../core/guarantee.ts';
-import { KEY_OPERATIONS } from '../core/operations/accesses.ts';
+import { type Access, KEY_OPERATIONS } from '../core/operations/accesses.ts';
 import type { Verdict } from '../core/verdict.ts';
 import { findStaleReads, type StalenessBound, type StaleRead, type VersionOptions } from './stale-reads.ts';
 
@@ -58,8 +58,9 @@ export function boundedStaleness(
  *
  * Unless values are versions, a write has taken effect once it is acknowledged or read, and a value that was never
  * written counts as the initial one. Either of two concurrent writes may win, but once one is older than the bound, a
- * read of the other decides the winner. Complete for a bound in time, if nothing is deleted. Vacuous if no read began late enough after a write to exceed the
- * bound.
+ * read of the other decides the winner. A `cas` that took effect has read the value that it expected, and is newer than
+ * that value. Complete for a bound in time, if nothing is deleted. Vacuous if no read began late enough after a write to
+ * exceed the bound.
  *
  * @throws HistoryError for an unknown operation, a repeated value, or a time bound on a history without times
  * @throws TypeError for a negative bound or a fraction of a version
@@ -86,7 +87,7 @@ export function checkStaleness(history: History, options: StalenessOptions): Ver
   for (const { read, source, earlier } of unsettled)
     findings.add(typeof kind === 'string' ? kind : KIND, () =>
       withEvidence(
-        sentence`${read.operation} returned ${cite.value(read.value)}, although ${earlier.operation} had returned ${cite.value(earlier.value)} when that write was already older than the bound.`,
+        sentence`${read.operation} ${verbOf(read)} ${cite.value(read.value)}, although ${earlier.operation} had ${verbOf(earlier)} ${cite.value(earlier.value)} when that write was already older than the bound.`,
         source,
       ),
     );
@@ -136,11 +137,15 @@ function describe(history: History, stale: StaleRead, { versioned = false }: Ver
   const { operation, value } = read;
   const age = history.hasTimes ? sentence`${cite.duration((operation.invoke.time - effect.time) / 1000)} ` : sentence``;
   if (versioned) {
-    const version = typeof value === 'number' ? sentence`returned version ${value} and ` : sentence``;
+    const version = typeof value === 'number' ? sentence`${verbOf(read)} version ${value} and ` : sentence``;
     return sentence`${operation} ${version}did not reflect ${missed}, which was acknowledged ${age}before the read began`;
   }
   const origin = source === undefined && value !== null ? sentence`, which no write had stored` : sentence``;
-  return sentence`${operation} returned ${cite.value(value)}${origin}, although ${missed} had taken effect ${age}before the read began`;
+  return sentence`${operation} ${verbOf(read)} ${cite.value(value)}${origin}, although ${missed} had taken effect ${age}before the read began`;
+}
+
+function verbOf({ expected }: Access): Sentence {
+  return expected === undefined ? sentence`returned` : sentence`found`;
 }
 
 function describeBound(bound: StalenessBound, { read }: StaleRead): Sentence {

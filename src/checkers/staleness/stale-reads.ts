@@ -10,7 +10,7 @@ import {
   REGISTER_OPERATIONS,
 } from '../core/operations/accesses.ts';
 import { startOf } from '../core/operations/precedence.ts';
-import { traceAccesses } from '../core/operations/reads-from.ts';
+import { type Effects, traceAccesses, type TracedWrite } from '../core/operations/reads-from.ts';
 import { invalidValue, resultOf } from '../core/operations/values.ts';
 
 /**
@@ -27,7 +27,8 @@ export interface VersionOptions {
   /**
    * Whether the values themselves are versions, where higher means newer. A version is a number or a boolean (see
    * {@link visibility}), and null is the oldest. By default, values must instead be unique per key, and a write is
-   * newer than every write that took effect before it began.
+   * newer than every write that took effect before it began. A conditional write is also newer than the value that it
+   * expected, and counts as a read of that value.
    */
   readonly versioned?: boolean;
 }
@@ -92,6 +93,13 @@ interface RankedRead {
   readonly rank: number;
   readonly read: Access;
   readonly source: Invocation | undefined;
+  /** The conditional writes that replaced the value, although its rank is not below theirs. */
+  readonly successors?: readonly Successor[] | undefined;
+}
+
+/** A conditional write that overlaps the write that it replaced, so that ranks don't order the two. */
+interface Successor extends RankedWrite {
+  readonly successors: readonly Successor[];
 }
 
 /** A read of a write that took effect, with the time before which other writes are older than the bound. */
@@ -104,8 +112,8 @@ interface DatedRead extends Pick<RankedRead, 'key' | 'read'> {
 interface Ranked {
   readonly writes: readonly RankedWrite[];
   readonly reads: readonly RankedRead[];
-  /** For each write that certainly took effect, the first completion that shows it. Empty if values are versions. */
-  readonly effects: ReadonlyMap<Invocation, Operation>;
+  /** Empty if values are versions. */
+  readonly effects: Effects;
 }
 
 /**
@@ -125,7 +133,9 @@ export function findStaleReads(
     : rankByRealTime(history, operations, effectBy === 'read');
   const [versions, micros] = 'versions' in bound ? [bound.versions, -Infinity] : [0, bound.micros];
   const byKey = Map.groupBy(writes, ({ key }) => key);
-  const floors = new Map([...byKey].map(([key, all]) => [key, floorsOf(all, versions)]));
+  const floors = new Map([...byKey.keys()].map((key) => [key, new Map<number, readonly RankedWrite[]>()]));
+  const floorsFor = (key: unknown, allowed: number): readonly RankedWrite[] =>
+    floors.get(key)?.getOrInsertComputed(allowed, () => floorsOf(byKey.get(key)!, allowed)) ?? [];
   /** The reads of written values that are within the bound by themselves. */
   const current: DatedRead[] = [];
   const found = { reads: 0, checked: 0, stale: [] as StaleRead[] };
@@ -133,12 +143,14 @@ export function findStaleReads(
     operation.invoke.time - 1000 * (typeof micros === 'number' ? micros : micros(operation));
   let [last, lastChecked]: (Invocation | undefined)[] = [];
   let deadline = 0;
-  for (const { key, rank, read, source } of reads) {
+  for (const ranked of reads) {
+    const { key, rank, read, source } = ranked;
     if (read.operation !== last) [last, deadline, found.reads] = [read.operation, deadlineOf(read), found.reads + 1];
-    const steps = floors.get(key);
-    if (steps === undefined || !isDue(steps[0]?.effect, read, deadline)) continue;
+    if (!isDue(floorsFor(key, versions)[0]?.effect, read, deadline)) continue;
     if (last !== lastChecked) [lastChecked, found.checked] = [last, found.checked + 1];
-    const step = steps[partitionPoint(0, steps.length, (i) => steps[i]!.rank <= rank)];
+    const missed = dueSuccessors(ranked, deadline);
+    const steps = missed.length > versions ? [] : floorsFor(key, versions - missed.length);
+    const step = missed[versions] ?? steps[partitionPoint(0, steps.length, (i) => steps[i]!.rank <= rank)];
     if (step !== undefined && isDue(step.effect, read, deadline))
       found.stale.push({ read, source, missed: step.write, effect: step.effect });
     else if (source !== undefined && versions === 0 && effects.has(source))
@@ -146,6 +158,14 @@ export function findStaleReads(
   }
   const unsettled = [...Map.groupBy(current, ({ key }) => key).values()].flatMap(findUnsettled);
   return { ...found, unsettled };
+}
+
+/** The writes that a read missed although they are due, and that their ranks don't reveal. The earliest comes first. */
+function dueSuccessors({ rank, read, successors = [] }: RankedRead, deadline: number): readonly Successor[] {
+  const isMissed = (write: Successor): boolean => write.rank <= rank && isDue(write.effect, read, deadline);
+  const missed = successors.filter(isMissed);
+  for (const write of missed) missed.push(...write.successors.filter(isMissed));
+  return missed.sort((a, b) => a.effect.index - b.effect.index);
 }
 
 /**
@@ -203,38 +223,45 @@ function rankByVersion(history: History, operations: KeyOperations): Ranked {
     if (typeof value === 'boolean' || (typeof value === 'number' && !Number.isNaN(value))) return Number(value);
     throw invalidValue(resultOf(operation), 'a version: a number, a boolean or null');
   };
+  const acknowledged = writes.filter(({ operation }) => operation.outcome === 'ok');
+  const comparisons = acknowledged.flatMap((one) =>
+    one.expected === undefined ? [] : { ...one, value: one.expected },
+  );
   return {
-    writes: writes
-      .filter(({ operation }) => operation.outcome === 'ok')
-      .map((access) => {
-        const { key, operation: write } = access;
-        return { key: identityOf(key), rank: rankOf(access), write, effect: resultOf(write) };
-      }),
-    reads: reads.map((read) => ({ key: identityOf(read.key), rank: rankOf(read), read, source: undefined })),
+    writes: acknowledged.map((access) => {
+      const { key, operation: write } = access;
+      return { key: identityOf(key), rank: rankOf(access), write, effect: resultOf(write) };
+    }),
+    reads: [...reads, ...comparisons]
+      .sort((a, b) => startOf(a.operation) - startOf(b.operation))
+      .map((read) => ({ key: identityOf(read.key), rank: rankOf(read), read, source: undefined })),
     effects: new Map(),
   };
 }
 
 /**
- * Ranks accesses by real time. A write's rank is its invocation index. A read's rank is the index by which the value
- * that it returned had taken effect.
+ * Ranks accesses by real time. A write's rank is the index before which it can't have taken effect. A read's rank is
+ * the index by which the value that it returned had taken effect.
  */
 function rankByRealTime(history: History, operations: KeyOperations, countReads: boolean): Ranked {
-  const accesses = traceAccesses(history, operations);
-  const effects = new Map<Invocation, Operation>();
-  for (const { operation, isRead, write } of accesses) {
-    if (operation.outcome !== 'ok' || write === undefined || (isRead && !countReads)) continue;
-    const result = resultOf(operation);
-    if (result.index < (effects.get(write)?.index ?? Infinity)) effects.set(write, result);
-  }
+  const { accesses, acknowledged, shown } = traceAccesses(history, operations);
+  const effects = countReads ? shown : acknowledged;
   const [writes, reads]: [RankedWrite[], RankedRead[]] = [[], []];
-  for (const access of accesses) {
-    const { operation, register: key, isRead } = access;
-    const source = access.write ?? access.lastDelete;
-    const effect = source && effects.get(source);
-    if (isRead)
-      reads.push({ key, rank: source === undefined ? -1 : (effect?.index ?? Infinity), read: access, source });
-    else if (effect !== undefined) writes.push({ key, rank: operation.invoke.index, write: operation, effect });
+  const successors = new Map<TracedWrite, Successor[]>();
+  const successorsOf = (write: TracedWrite): Successor[] => successors.getOrInsertComputed(write, () => []);
+  for (const { operation, register: key, isRead, write } of accesses) {
+    const effect = isRead ? undefined : effects.get(operation);
+    if (effect === undefined) continue;
+    const { notBefore: rank, replaced } = write!;
+    writes.push({ key, rank, write: operation, effect });
+    if (replaced !== undefined && rank < effects.get(replaced.operation)!.index)
+      successorsOf(replaced).push({ key, rank, write: operation, effect, successors: successorsOf(write!) });
+  }
+  for (const read of accesses) {
+    if (!read.isRead) continue;
+    const source = read.write?.operation ?? read.lastDelete;
+    const rank = source === undefined ? -1 : (effects.get(source)?.index ?? Infinity);
+    reads.push({ key: read.register, rank, read, source, successors: read.write && successors.get(read.write) });
   }
   reads.sort((a, b) => a.read.operation.invoke.index - b.read.operation.invoke.index);
   return { writes, reads, effects };

@@ -144,7 +144,7 @@ export function withTransactions(
 }
 
 /**
- * Adapts `operations` for a cache, which may evict any entry: reads that find nothing are not checked.
+ * Adapts `operations` for a cache, which may evict any entry: reads and comparisons that find nothing are not checked.
  *
  * @example
  * ```ts
@@ -162,8 +162,13 @@ export function ignoringMisses(operations: KeyOperations): KeyOperations {
       if (!('key' in found)) return found.filter(({ value }) => value !== null);
       return found.value === null ? [] : found;
     };
+  const unconditional =
+    (write: EntryAccessor): EntryAccessor =>
+    (operation, invocation) =>
+      [write(operation, invocation)].flat().map((one) => ({ ...one, expected: one.expected ?? undefined }));
   const reads = Object.entries(operations.reads).map(([f, read]) => [f, hitsOf(read)] as const);
-  return { ...operations, reads: Object.fromEntries(reads) };
+  const writes = Object.entries(operations.writes).map(([f, write]) => [f, unconditional(write)] as const);
+  return { ...operations, reads: Object.fromEntries(reads), writes: Object.fromEntries(writes) };
 }
 
 /** One entry that a successful read returned, or that a write tried to store. */

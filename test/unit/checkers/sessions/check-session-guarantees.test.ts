@@ -79,7 +79,7 @@ test.each([
   ['an own put is absent', 1, 1, get(written())],
   ['another client may have deleted it', 0, 1, get(written().invoke(1, 'delete', ['x', null]))],
   ['an own delete is undone', 1, 1, get(written().perform(0, 'delete', ['x', null]), 1)],
-  ['an own cas is missed', 1, 1, get(written().perform(0, 'cas', ['x', [1, 2]]), 1)],
+  ['an own cas is missed', 1, 2, get(written().perform(0, 'cas', ['x', [1, 2]]), 1)],
   [
     'a failed cas is missed',
     0,

@@ -1,5 +1,5 @@
 // The Web Locks API. Node shares its locks among all threads, so each simulated process needs a manager of its own.
-import { AsyncResource } from 'node:async_hooks';
+import { types } from 'node:util';
 import type { ProcessContext } from '../process/context.ts';
 import { checkSignal, checkType, invalidArgumentValue } from './node-errors.ts';
 
@@ -55,27 +55,37 @@ export class LockManager {
     const isAvailable = this.#isGrantable(lock, this.#pending);
     if (ifAvailable && !isAvailable) return callback(null);
     const { promise, resolve, reject } = Promise.withResolvers();
-    const hold = async (): Promise<unknown> => {
+    const holdUnlessAborted = async (): Promise<unknown> => {
       // A request with a signal can still be aborted until the next promise job.
-      if (signal !== undefined) await Promise.resolve();
-      signal?.removeEventListener('abort', abort);
-      return signal?.aborted ? undefined : callback(lock);
+      await Promise.resolve();
+      signal!.removeEventListener('abort', abort);
+      return signal!.aborted ? undefined : callback(lock);
     };
-    const grant = AsyncResource.bind(() => {
+    // As in Node, a callback that had to wait runs in the asynchronous context of the holder that released the lock.
+    const grant = (): void => {
       this.#held.add(request);
-      hold()
-        .finally(() => this.#remove(request))
-        .then(resolve, reject);
-    });
-    const request: LockRequest = { ...lock, grant, reject };
-    const abort = (): void => {
-      reject(signal!.reason);
-      this.#remove(request);
+      try {
+        const result = signal === undefined ? callback(lock) : holdUnlessAborted();
+        if (types.isPromise(result)) return void result.finally(release).then(resolve, reject);
+        this.#held.delete(request);
+        resolve(result);
+      } catch (error) {
+        // Node never releases the lock of a callback that throws before it returns a promise.
+        reject(error);
+      }
     };
+    const release = (): void => {
+      this.#held.delete(request);
+      this.#grantPending(name);
+    };
+    const request: LockRequest = { ...lock, grant, reject };
+    // Node leaves an aborted request in the queue until its turn.
+    const abort = (): void => reject(signal!.reason);
     signal?.addEventListener('abort', abort);
     if (steal) this.#breakLocks(name);
     if (steal || isAvailable) grant();
     else this.#pending.add(request);
+    this.#grantPending(name);
     return promise;
   }
 
@@ -98,11 +108,9 @@ export class LockManager {
     }
   }
 
-  #remove(request: LockRequest): void {
-    this.#held.delete(request);
-    this.#pending.delete(request);
+  #grantPending(name: string): void {
     for (const next of this.#pending) {
-      if (next.name !== request.name) continue;
+      if (next.name !== name) continue;
       if (!this.#isGrantable(next, [])) return;
       this.#pending.delete(next);
       next.grant();

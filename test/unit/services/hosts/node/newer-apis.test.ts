@@ -26,6 +26,8 @@ const SNIPPETS = {
     await sleep(1);
     return [await locks.request('d', { steal: true }, () => 2), await first];`,
   'an aborted request': `return locks.request('e', () => nameOf(locks.request('e', { signal: AbortSignal.timeout(5) }, () => 1)).finally(((timer) => () => clearTimeout(timer))(setTimeout(() => {}, 1000))));`,
+  'the context of a callback that waited': `const storage = new AsyncLocalStorage();
+    return Promise.all([1, 2].map((id) => storage.run(id, () => locks.request('g', async () => (await sleep(5), storage.getStore())))));`,
   'invalid requests': `return Promise.all([['-a', {}], ['a', { steal: true, ifAvailable: true }], ['a', { mode: 'other' }]].map((args) => nameOf(locks.request(...args, () => 1))));`,
   'one lock manager': `return require('worker_threads').locks.request('f', () => locks.request('f', { ifAvailable: true }, (lock) => [lock]));`,
   argon2: `return [nodeCrypto.argon2Sync('argon2id', ARGON), await promisify(nodeCrypto.argon2)('argon2id', ARGON)].map((tag) => tag.toString('hex'));`,
