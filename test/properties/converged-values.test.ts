@@ -114,14 +114,14 @@ test('logical timestamps agree with brute force', () => {
   expectAgreement({ conflicts: 'last-writer-wins', timestamps: 'logical' }, draw, 0.98);
 });
 
-test('earlier reads and cas agree with brute force', () => {
+test('earlier reads, deletes and cas agree with brute force', () => {
   const { check } = convergedValues({ conflicts: 'last-writer-wins' });
   let right = 0;
   for (const seed of seeds(HISTORIES)) {
     const random = new Random(seed);
-    const calls = drawCalls(random, drawKinds(random, ['write', 'write', 'cas', 'cas', 'read'], 5)).map((call) => ({
+    const calls = drawCalls(random, drawKinds(random, ['write', 'write', 'cas', 'cas', 'read', 'delete'], 5)).map((call) => ({
       ...call,
-      value: random.pick(call.f === 'read' ? [null, 1, 2, 3] : [1, 2, 3]),
+      value: random.pick({ read: [null, 1, 2, 3], delete: [null] }[call.f] ?? [1, 2, 3]),
       ...(call.f === 'cas' && { expected: random.pick([null, 1, 2, 3]) }),
     }));
     const outcomes = laggingOutcomes(calls);

@@ -1,6 +1,7 @@
 import * as fc from 'fast-check';
-import { test } from 'vitest';
+import { expect, test } from 'vitest';
 import type { History } from '../../src/history/history.ts';
+import { operationsOf } from '../helpers/declared-operations.ts';
 import { expectAgreement } from '../helpers/expect-agreement.ts';
 import {
   checkNoDuplicateRecord,
@@ -18,7 +19,7 @@ const PARTITIONS = ['p', 'q'];
 /** One operation of one client; `slip` says what goes wrong with it, mostly nothing. */
 interface Turn {
   readonly client: number;
-  readonly kind: 'send' | 'poll' | 'assign' | 'retain';
+  readonly kind: string;
   readonly partition: string;
   readonly count: number;
   readonly outcome: 'ok' | 'fail' | 'info';
@@ -27,7 +28,7 @@ interface Turn {
 
 const turn: fc.Arbitrary<Turn> = fc.record({
   client: fc.nat({ max: CLIENTS - 1 }),
-  kind: fc.constantFrom('send', 'send', 'poll', 'poll', 'poll', 'assign', 'retain'),
+  kind: fc.constantFrom('send', 'send', 'send', 'poll', 'poll', 'poll', 'poll', 'poll', 'retain', ...operationsOf('kafka')),
   partition: fc.constantFrom(...PARTITIONS),
   count: fc.integer({ min: 1, max: 2 }),
   outcome: fc.constantFrom('ok', 'ok', 'ok', 'fail', 'info'),
@@ -74,16 +75,21 @@ function record(turns: readonly Turn[]): History {
   for (const [i, { client, kind, partition, count, outcome, slip }] of turns.entries()) {
     if (i === Math.floor((3 * turns.length) / 4)) recording.final();
     const process = processes[client] ?? 0;
-    if (kind === 'assign') {
+    if (kind === 'assign' || kind === 'subscribe') {
       assignments.set(process, i);
-      recording.perform(process, 'assign', PARTITIONS, PARTITIONS, { 'seek-to-beginning?': true });
+      recording.perform(process, kind, PARTITIONS, PARTITIONS, kind === 'assign' ? { 'seek-to-beginning?': true } : {});
+    } else if (kind === 'crash') {
+      recording.invoke(process, kind, null).complete(process, 'info');
+      processes[client] = process + CLIENTS;
+    } else if (kind === 'debug-topic-partitions') {
+      recording.perform(process, kind, PARTITIONS);
     } else if (kind === 'retain') {
       recording.observe('s1', 'log-start', { partition, start: log.retain(partition, count, slip) });
-    } else if (kind === 'send') {
+    } else if (kind === 'send' || kind === 'txn') {
       const values = Array.from({ length: count }, (_, at) => 2 * i + at);
       recording.invoke(
         process,
-        'send',
+        kind,
         values.map((value) => ['send', partition, value]),
       );
       const isAppended = outcome !== 'fail' || slip === 7;
@@ -92,6 +98,7 @@ function record(turns: readonly Turn[]): History {
       recording.complete(process, outcome, outcome === 'ok' ? sent : undefined);
       if (outcome === 'info') processes[client] = process + CLIENTS;
     } else {
+      expect(kind).toBe('poll');
       recording.invoke(process, 'poll', [['poll']]);
       if (outcome !== 'ok') recording.complete(process, 'fail');
       else {
@@ -103,7 +110,7 @@ function record(turns: readonly Turn[]): History {
   return recording.history();
 }
 
-const HISTORIES = fc.array(turn, { minLength: 4, maxLength: 24, size: 'max' }).map(record);
+const HISTORIES = fc.array(turn, { minLength: 4, maxLength: 32, size: 'max' }).map(record);
 
 test.each([
   ['lost records', checkNoLostRecord, losesRecord],

@@ -98,16 +98,17 @@ function examples(level: string): fc.Arbitrary<Example> {
   return fc.noBias(fc.nat()).map((seed) => simulate(randomFrom(seed), level, 3 + (seed % 5), 3, true));
 }
 
-function toHistory({ transactions }: Example, record: (timestamp: number) => unknown = Number): History {
+function toHistory({ transactions, rules }: Example, record: (timestamp: number) => unknown = Number): History {
   return timeline(
     ...transactions.map((one): Step => {
       const { client, from, to, outcome, accesses } = one;
       const extra = isWriter(one)
         ? { startTimestamp: record(one.start), commitTimestamp: record(one.timestamp) }
         : { readTimestamp: record(one.timestamp), strong: !one.isStale };
-      const call = one.isCas
-        ? { f: 'cas', value: [accesses[0]![1], accesses.map(([, , value]) => value)] }
-        : { f: 'txn', value: accesses };
+      const [[step, key, value]] = accesses;
+      let call = { f: 'txn', value: accesses };
+      if (one.isCas) call = { f: 'cas', value: [key, accesses.map((access) => access[2])] };
+      else if (accesses.length === 1 && !rules.isList && from % 4 === 0) call = { f: step === 'r' ? 'read' : 'write', value: [key, value] };
       return { client, from, to, type: outcome, ...call, ...(outcome === 'ok' && { extra }) };
     }),
   );

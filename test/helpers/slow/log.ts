@@ -108,7 +108,9 @@ export function breaksOrder(history: History): boolean {
       other.partition === now.partition &&
       other.operation.invoke.process === now.operation.invoke.process &&
       (now.f === 'send' || assignmentOf(history, other)?.invoke.index === assignmentOf(history, now)?.invoke.index);
-    const before = steps.slice(0, at).findLast(isBefore);
+    // A group may move a subscriber between two polls.
+    const mayMove = now.f === 'poll' && assignmentOf(history, now)?.invoke.f === 'subscribe';
+    const before = steps.slice(0, at).findLast((other) => isBefore(other) && (!mayMove || other.operation === now.operation));
     const place = placeOf(steps, now);
     if (now.f === 'send') {
       if (before === undefined) return false;
@@ -128,7 +130,7 @@ export function breaksOrder(history: History): boolean {
 /** The last successful assignment of the process before the step. */
 function assignmentOf(history: History, { operation }: Step): Invocation | undefined {
   return history
-    .of('assign')
+    .of('assign', 'subscribe')
     .findLast(
       ({ invoke, outcome }) =>
         outcome === 'ok' && invoke.process === operation.invoke.process && invoke.index < operation.invoke.index,

@@ -59,6 +59,10 @@ testVerdicts('a charge is what was asked for', [
   ['the reply changes a nested field', [charge({ items: [{ a: 1 }] }, row({ items: [{ a: 2 }] })), list(OTHER, {})], 'answer-unlike-request'],
   ['the list drops an item', [charge({ items: [1, 2] }), list(OTHER, { items: [1] })], 'altered'],
   ['a new key is answered with an old charge', [charge(), list({ ...OTHER, id: 1 }, { id: 1 })], 'shared-id'],
+  ['payments in two accounts are listed with one id', [charge({ account: 'b' }), list({ ...OTHER, id: 1 }), `9 list-charges {'account':'b'} [${row({ account: 'b', id: 1 })}]`], 'shared-id'],
+  ['two replies have one id, which no list shows', [charge({}, row({ id: 1 })), charge({ idempotencyKey: 'j' }, row({ idempotencyKey: 'j', id: 1 })), list(OTHER, {}, { idempotencyKey: 'j' })], 'shared-id'],
+  ['a reply has the id of a row', [charge({}, row({ id: 1 })), list({ ...OTHER, id: 1 }, {})], 'shared-id'],
+  ['a refund has the id of a charge', [charge({}, row({ id: 1 })), refund({}, row({ ...REFUND, id: 1 })), list(OTHER, {}), refunds({})], 'holds'],
   ['an amount has three notations', [charge({ amount: '10.50' }, row({ amount: '10.5' })), charge({ amount: 10.5 }), list(OTHER, { amount: '10.500' })], 'holds'],
   ['an amount is rounded', [charge({ amount: '0.1000000000000000001' }), list(OTHER, { amount: 0.1 })], 'altered'],
 ]);
