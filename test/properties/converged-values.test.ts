@@ -119,11 +119,13 @@ test('earlier reads, deletes and cas agree with brute force', () => {
   let right = 0;
   for (const seed of seeds(HISTORIES)) {
     const random = new Random(seed);
-    const calls = drawCalls(random, drawKinds(random, ['write', 'write', 'cas', 'cas', 'read', 'delete'], 5)).map((call) => ({
-      ...call,
-      value: random.pick({ read: [null, 1, 2, 3], delete: [null] }[call.f] ?? [1, 2, 3]),
-      ...(call.f === 'cas' && { expected: random.pick([null, 1, 2, 3]) }),
-    }));
+    const calls = drawCalls(random, drawKinds(random, ['write', 'write', 'cas', 'cas', 'read', 'delete'], 5)).map(
+      (call) => ({
+        ...call,
+        value: random.pick({ read: [null, 1, 2, 3], delete: [null] }[call.f] ?? [1, 2, 3]),
+        ...(call.f === 'cas' && { expected: random.pick([null, 1, 2, 3]) }),
+      }),
+    );
     const outcomes = laggingOutcomes(calls);
     for (const final of [null, 1, 2, 3]) {
       const isRight = check(historyOfCalls(calls, final)).verdict !== 'violated';

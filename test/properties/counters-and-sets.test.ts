@@ -77,7 +77,7 @@ test.each(['g-counter', 'pn-counter'])('%s: final reads are possible sums, and a
     return reads.some(
       (read) =>
         isOutOfBounds(read, history) ||
-!sumsIn(history, startOf(read), endOf(read)).includes(Number(read.completion.value)) ||
+        !sumsIn(history, startOf(read), endOf(read)).includes(Number(read.completion.value)) ||
         reads.some((other) => other.completion.value !== read.completion.value && isQuiet(read, other)),
     );
   });
@@ -93,7 +93,8 @@ test.each(['set', 'broadcast'])('%s: final reads have each known element once, a
     },
     answer: (items, { f, argument }) =>
       f === 'read' ? { state: items, result: items } : { state: [...new Set([...items, argument])], result: argument },
-    wrong: (random, { f }, result) => (f === 'read' ? random.pick([result.slice(1), [...result, random.below(6)]]) : result),
+    wrong: (random, { f }, result) =>
+      f === 'read' ? random.pick([result.slice(1), [...result, random.below(6)]]) : result,
   };
   expectAgreement(name, subject, (history) => {
     const [reads, adds] = [readsIn(history), updatesIn(history)];

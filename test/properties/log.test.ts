@@ -28,7 +28,18 @@ interface Turn {
 
 const turn: fc.Arbitrary<Turn> = fc.record({
   client: fc.nat({ max: CLIENTS - 1 }),
-  kind: fc.constantFrom('send', 'send', 'send', 'poll', 'poll', 'poll', 'poll', 'poll', 'retain', ...operationsOf('kafka')),
+  kind: fc.constantFrom(
+    'send',
+    'send',
+    'send',
+    'poll',
+    'poll',
+    'poll',
+    'poll',
+    'poll',
+    'retain',
+    ...operationsOf('kafka'),
+  ),
   partition: fc.constantFrom(...PARTITIONS),
   count: fc.integer({ min: 1, max: 2 }),
   outcome: fc.constantFrom('ok', 'ok', 'ok', 'fail', 'info'),

@@ -22,7 +22,9 @@ test.each(SUBJECTS)('$name: the check agrees with a search of all executions, of
 
 test.each(['stream', 'queue', 'payments'])('the stores have every operation of %s', (workload) => {
   const subjects = SUBJECTS.filter(({ name }) => name.startsWith(workload));
-  const histories = subjects.flatMap((subject) => Array.from({ length: 50 }, (_, seed) => compare(subject, seed).history));
+  const histories = subjects.flatMap((subject) =>
+    Array.from({ length: 50 }, (_, seed) => compare(subject, seed).history),
+  );
   expectEveryOperation(workload, histories);
 });
 

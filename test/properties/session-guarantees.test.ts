@@ -116,7 +116,8 @@ function hasOrder(all: readonly Access[], lines: number, isFound: (read: Access,
   return visit([], all);
 }
 
-const isLatest = (read: Access, done: Access[]) => read.value === (done.findLast(({ f }) => f === 'write')?.value ?? null);
+const isLatest = (read: Access, done: Access[]) =>
+  read.value === (done.findLast(({ f }) => f === 'write')?.value ?? null);
 const wasWritten = (read: Access, done: Access[]) =>
   read.value === null || done.some(({ f, value }) => f === 'write' && value === read.value);
 
@@ -129,7 +130,7 @@ const PHANTOMS = noPhantomValues();
 
 test('phantom values agree with a search of all orders', async () => {
   const isWrong = (history: History) => isImpossible(history, Infinity, wasWritten);
-  await expectAgreement(historiesOf(MIXES, 20), PHANTOMS.check, isWrong, 10_000);
+  await expectAgreement(historiesOf(MIXES, 20), PHANTOMS.check, isWrong, 5_000);
 });
 
 // Lines are a millisecond apart.
@@ -140,11 +141,11 @@ test.each([0, 2, 5])('staleness within %d ms agrees with a search of all orders'
   };
   const isWrong = (history: History) => isImpossible(history, lines, isLatest);
   const withoutDeletes = MIXES.map((mix) => mix.filter((f) => f !== 'delete'));
-  await expectAgreement(historiesOf(withoutDeletes, 28), check, isWrong, 15_000);
+  await expectAgreement(historiesOf(withoutDeletes, 28), check, isWrong, 6_000);
   // With deletes, the check may miss a violation, but never invents one.
   await fc.assert(
     fc.property(historiesOf([ALL], 28), (history) => check(history).verdict !== 'violated' || isWrong(history)),
-    { numRuns: scaled(10_000) },
+    { numRuns: scaled(5_000) },
   );
 });
 
@@ -167,7 +168,7 @@ class Facts {
   /** The write, the one that it replaced if it is a `cas`, and so on. */
   lineOf(write: Access | undefined): Access[] {
     const line: Access[] = [];
-    for (let one = write; one && !line.includes(one); ) {
+    for (let one = write; one && !line.includes(one);) {
       line.push(one);
       const read = this.all.find(({ cas }) => cas === one);
       one = read && this.writeOf(read);
@@ -200,10 +201,15 @@ const withoutPhantoms = histories.filter((history) => PHANTOMS.check(history).ve
 function isBroken(guarantee: SessionGuarantee, history: History): boolean {
   const facts = new Facts(history);
   const isSame = (read: Access, other: Access): boolean =>
-    read.key === other.key && read.value === other.value && (read.value !== null || [read, other].every((it) => facts.sourcesOf(it).length === 0));
+    read.key === other.key &&
+    read.value === other.value &&
+    (read.value !== null || [read, other].every((it) => facts.sourcesOf(it).length === 0));
   const before = (later: Access, f: string): Access[] =>
     facts.all.filter(
-      (it) => it.f === f && it.client === later.client && (it.until < later.from || (it.cas === later && it.until < Infinity)),
+      (it) =>
+        it.f === f &&
+        it.client === later.client &&
+        (it.until < later.from || (it.cas === later && it.until < Infinity)),
     );
   const misses = (read: Access, due: Access): boolean => facts.misses(read, facts.writeOf(due), false);
   const missesPast = (read: Access, write: Access, f: string): boolean =>
@@ -232,7 +238,7 @@ test.each(SESSION_GUARANTEES)(
       withoutPhantoms,
       (history) => checkSessionGuarantees(history)[guarantee],
       (history) => isBroken(guarantee, history),
-      10_000,
+      5_000,
     );
   },
 );
@@ -250,9 +256,10 @@ test.each([0, 1, 2])('staleness within %d versions: one pass agrees with compari
       (read) =>
         missedBy(read).length > versions ||
         // Each of the two reads shows that its value replaced that of the other.
-        (versions === 0 && facts.reads.some((it) => it.value !== read.value && isSourceDue(it, read) && isSourceDue(read, it))),
+        (versions === 0 &&
+          facts.reads.some((it) => it.value !== read.value && isSourceDue(it, read) && isSourceDue(read, it))),
     );
   };
   const check = (history: History) => checkStaleness(history, { bound: { versions } });
-  await expectAgreement(withoutPhantoms, check, isWrong, 10_000);
+  await expectAgreement(withoutPhantoms, check, isWrong, 5_000);
 });

@@ -108,7 +108,8 @@ function toHistory({ transactions, rules }: Example, record: (timestamp: number)
       const [[step, key, value]] = accesses;
       let call = { f: 'txn', value: accesses };
       if (one.isCas) call = { f: 'cas', value: [key, accesses.map((access) => access[2])] };
-      else if (accesses.length === 1 && !rules.isList && from % 4 === 0) call = { f: step === 'r' ? 'read' : 'write', value: [key, value] };
+      else if (accesses.length === 1 && !rules.isList && from % 4 === 0)
+        call = { f: step === 'r' ? 'read' : 'write', value: [key, value] };
       return { client, from, to, type: outcome, ...call, ...(outcome === 'ok' && { extra }) };
     }),
   );

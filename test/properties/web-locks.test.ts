@@ -30,7 +30,16 @@ const PROGRAM = `
     return { granted, settled };
   };`;
 
-const OPTIONS = [{}, {}, {}, { mode: 'shared' }, { mode: 'shared' }, { signal: true }, { ifAvailable: true }, { steal: true }];
+const OPTIONS = [
+  {},
+  {},
+  {},
+  { mode: 'shared' },
+  { mode: 'shared' },
+  { signal: true },
+  { ifAvailable: true },
+  { steal: true },
+];
 
 // Some of this may be a bug of Node, such as the context of a callback that waited. If Node changes, follow it.
 test('locks are granted in the order and in the asynchronous context of the real Node', async () => {

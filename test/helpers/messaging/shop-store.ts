@@ -65,7 +65,9 @@ export function shopStore(random: Random, bugs: number, keysPerAccount: boolean)
     if (row !== undefined && JSON.stringify(row.asked) !== JSON.stringify(asked)) return { error: 'key reused' };
     if (row === undefined && !isAllowed(asked) && !random.chance(bugs)) return { error: 'not allowed' };
     if (row === undefined)
-      rows.push((row = { asked, id: `p${isBuggy() ? 0 : rows.length}`, status: random.chance(15) ? 'failed' : 'paid' }));
+      rows.push(
+        (row = { asked, id: `p${isBuggy() ? 0 : rows.length}`, status: random.chance(15) ? 'failed' : 'paid' }),
+      );
     if ((row.status === 'failed') !== isBuggy()) return { error: 'card declined' };
     return { value: { ...spell(row.asked), id: row.id, replayed: row === earlier } };
   }

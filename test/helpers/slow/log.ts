@@ -110,7 +110,9 @@ export function breaksOrder(history: History): boolean {
       (now.f === 'send' || assignmentOf(history, other)?.invoke.index === assignmentOf(history, now)?.invoke.index);
     // A group may move a subscriber between two polls.
     const mayMove = now.f === 'poll' && assignmentOf(history, now)?.invoke.f === 'subscribe';
-    const before = steps.slice(0, at).findLast((other) => isBefore(other) && (!mayMove || other.operation === now.operation));
+    const before = steps
+      .slice(0, at)
+      .findLast((other) => isBefore(other) && (!mayMove || other.operation === now.operation));
     const place = placeOf(steps, now);
     if (now.f === 'send') {
       if (before === undefined) return false;

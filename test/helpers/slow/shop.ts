@@ -61,7 +61,9 @@ export function isValidShop(history: History, keysPerAccount: boolean): boolean 
   /** The state after a client has seen a payment; undefined if the ledger has no such payment. */
   function seeing(state: State, seen: Payment): State | undefined {
     const at = state.ledger.findIndex((one) => termsOf(one) === termsOf(seen) && (one.id ?? seen.id) === seen.id);
-    const isTaken = state.ledger.some((one, i) => i !== at && one.id === seen.id && 'charge' in one === 'charge' in seen);
+    const isTaken = state.ledger.some(
+      (one, i) => i !== at && one.id === seen.id && 'charge' in one === 'charge' in seen,
+    );
     return at < 0 || isTaken ? undefined : { ...state, ledger: state.ledger.with(at, seen) };
   }
 
