@@ -58,29 +58,27 @@ function isOutOfBounds(read: Invocation, history: History): boolean {
   return Number(read.completion.value) < Math.min(...sums) || Number(read.completion.value) > Math.max(...sums);
 }
 
-test('counter: each read lies between the possible sums', () => {
-  expectAgreement('counter', counter(operationsOf('counter')), (history) =>
-    readsIn(history).some((read) => isOutOfBounds(read, history)),
-  );
-});
-
-test.each(['g-counter', 'pn-counter'])('%s: final reads are possible sums, and agree', (name) => {
-  expectAgreement(name, counter(operationsOf(name)), (history) => {
-    const reads = readsIn(history);
-    const isQuiet = (a: Invocation, b: Invocation) =>
-      history.invocations.every(
-        (it) =>
-          it.invoke.f === 'read' ||
-          (it.completion?.index ?? Infinity) < Math.min(startOf(a), startOf(b)) ||
-          startOf(it) > Math.max(endOf(a), endOf(b)),
-      );
-    return reads.some(
-      (read) =>
-        isOutOfBounds(read, history) ||
-        !sumsIn(history, startOf(read), endOf(read)).includes(Number(read.completion.value)) ||
-        reads.some((other) => other.completion.value !== read.completion.value && isQuiet(read, other)),
+/** Whether two reads differ although no update ran during them, or between them. */
+function diverges(history: History): boolean {
+  const reads = readsIn(history);
+  const isQuiet = (a: Invocation, b: Invocation) =>
+    updatesIn(history).every(
+      (it) =>
+        (it.completion ?? it.invoke).index < Math.min(startOf(a), startOf(b)) ||
+        startOf(it) > Math.max(endOf(a), endOf(b)),
     );
-  });
+  return reads.some((a) => reads.some((b) => a.completion.value !== b.completion.value && isQuiet(a, b)));
+}
+
+test.each(['counter', 'g-counter', 'pn-counter'])('%s: final reads are possible sums, and agree', (name) => {
+  const isWrong = (read: Invocation, history: History) =>
+    isOutOfBounds(read, history) ||
+    (name !== 'counter' && !sumsIn(history, startOf(read), endOf(read)).includes(Number(read.completion.value)));
+  expectAgreement(
+    name,
+    counter(operationsOf(name)),
+    (history) => diverges(history) || readsIn(history).some((read) => isWrong(read, history)),
+  );
 });
 
 test.each(['set', 'broadcast'])('%s: final reads have each known element once, and no other', (name) => {

@@ -8,7 +8,7 @@ import { randomHistory, type Subject } from '../helpers/linearizability/random-h
 import { scaled } from '../helpers/scale.ts';
 
 const MILLI = 1e6;
-const OPERATIONS = operationsOf('leased-lock');
+const OPERATIONS = operationsOf('leased-lock').flatMap((f) => Array({ acquire: 3, release: 2 }[f] ?? 1).fill(f));
 
 interface Server {
   readonly clock: number;
@@ -62,7 +62,7 @@ function isPossible(history: History, reentry: Reentry): boolean {
 const careless = (durations: readonly number[]): Subject<number> => ({
   initial: 1,
   request: (random) => ({
-    f: random.pick(['acquire', 'acquire', 'release', ...OPERATIONS]),
+    f: random.pick(OPERATIONS),
     argument: { owner: random.pick(['a', 'a', 'b', 'b', 'c']), ttlMillis: random.pick(durations) },
   }),
   answer: (token) => ({ state: token + 1, result: token }),

@@ -21,7 +21,6 @@ const DEFINITION: Spec<Values> = {
 };
 
 const ARGUMENTS = {
-  generate: [null],
   inc: ['x', 'y', 'z'],
   read: [null, { x: null, y: null }, { y: null, z: null }, { x: null, z: null }],
 };
@@ -29,7 +28,7 @@ const ARGUMENTS = {
 const keyed: Subject<Values> = {
   initial: { x: 0, y: 0, z: 0 },
   request(random) {
-    const f = random.pick(['read', 'read', ...DEFINITION.operations]);
+    const f = random.pick(['read', ...DEFINITION.operations.filter((name) => name !== 'generate')]);
     return { f, argument: random.pick(ARGUMENTS[f]) };
   },
   answer(state, { f, argument }) {
@@ -38,7 +37,7 @@ const keyed: Subject<Values> = {
         state,
         result: Object.fromEntries(Object.entries(state).filter(([key]) => Object.hasOwn(argument ?? state, key))),
       };
-    const key = String(argument ?? 'x');
+    const key = String(argument);
     const result = { [key]: state[key]! + 1 };
     return { state: { ...state, ...result }, result };
   },
@@ -48,7 +47,7 @@ const keyed: Subject<Values> = {
 
 const single: Subject<number> = {
   initial: 0,
-  request: (random) => ({ f: random.pick(DEFINITION.operations), argument: null }),
+  request: (random) => ({ f: random.pick(DEFINITION.operations.filter((name) => name !== 'inc')), argument: null }),
   answer: (last, { f }) => (f === 'read' ? { state: last, result: last } : { state: last + 1, result: last + 1 }),
   wrong: (random, _, result) => Number(result) - 1 + random.below(3),
 };

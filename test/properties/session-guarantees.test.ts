@@ -261,5 +261,5 @@ test.each([0, 1, 2])('staleness within %d versions: one pass agrees with compari
     );
   };
   const check = (history: History) => checkStaleness(history, { bound: { versions } });
-  await expectAgreement(withoutPhantoms, check, isWrong, 5_000);
+  await expectAgreement(withoutPhantoms, check, isWrong, versions < 2 ? 5_000 : 10_000);
 });

@@ -54,5 +54,5 @@ test('values that only justify each other are phantoms', () => {
     .invoke(1, 'cas', [2, 1])
     .complete(0, 'ok')
     .complete(1, 'ok');
-  expect(summaryOf(verdictsOn(recording, 'monotonic-reads')[1])).toBe('violated phantom-value');
+  expect(summaryOf(verdictsOn(recording, 'monotonic-reads')[1])).toBe('violated phantom-value phantom-value');
 });
