@@ -10,10 +10,10 @@ import { type KeyOperations, REGISTER_OPERATIONS } from '../core/operations/acce
 import { acknowledgedAt } from '../core/operations/precedence.ts';
 import {
   comparedAt,
-  type Effects,
+  type WriteProofs,
   traceAccesses,
   type TracedAccess,
-  type TracedWrite,
+  type RegisterWrite,
 } from '../core/operations/reads-from.ts';
 import { type Verdict, verdictOf } from '../core/verdict.ts';
 
@@ -68,7 +68,7 @@ interface Version {
   readonly writtenAt: number;
   /** The history index by which the version had definitely been written, or -1 for the initial version. */
   readonly writtenBy: number;
-  readonly write: TracedWrite | undefined;
+  readonly write: RegisterWrite | undefined;
 }
 
 /** Identifies a read by its last entry and its client. A client is represented by its first process. */
@@ -86,9 +86,9 @@ class Accesses {
   readonly #newest: Version[] = [];
   #firstAt: Map<Version, number> | undefined;
   /** The writes that an accessed version follows through conditional writes, although real time doesn't show it. */
-  #replaced: Map<TracedWrite | undefined, { readonly index: number; readonly by: Version }> | undefined;
+  #replaced: Map<RegisterWrite | undefined, { readonly index: number; readonly by: Version }> | undefined;
 
-  add(index: number, version: Version, acknowledged: Effects): void {
+  add(index: number, version: Version, acknowledged: WriteProofs): void {
     this.last = version;
     this.#firstAt ??= new Map();
     if (!this.#firstAt.has(version)) this.#firstAt.set(version, index);
@@ -186,8 +186,8 @@ export function checkSessionGuarantees(
 class SessionCheck {
   readonly #firstProcesses: ReadonlyMap<Process, Process>;
   /** Keyed by the version's write, or by key and value if it has no write. */
-  readonly #versions = new Map<TracedWrite | string, Version>();
-  readonly #acknowledged: Effects;
+  readonly #versions = new Map<RegisterWrite | string, Version>();
+  readonly #acknowledged: WriteProofs;
   readonly #wrongReads = new Set<number>();
   /** Sessions, indexed by key and then by process. */
   readonly #sessions = new Map<string, Map<Process, Session>>();

@@ -10,7 +10,7 @@ import {
   REGISTER_OPERATIONS,
 } from '../core/operations/accesses.ts';
 import { startOf } from '../core/operations/precedence.ts';
-import { type Effects, traceAccesses, type TracedWrite } from '../core/operations/reads-from.ts';
+import { type WriteProofs, traceAccesses, type RegisterWrite } from '../core/operations/reads-from.ts';
 import { invalidValue, resultOf } from '../core/operations/values.ts';
 
 /**
@@ -113,7 +113,7 @@ interface Ranked {
   readonly writes: readonly RankedWrite[];
   readonly reads: readonly RankedRead[];
   /** Empty if values are versions. */
-  readonly effects: Effects;
+  readonly effects: WriteProofs;
 }
 
 /**
@@ -247,8 +247,8 @@ function rankByRealTime(history: History, operations: KeyOperations, countReads:
   const { accesses, acknowledged, shown } = traceAccesses(history, operations);
   const effects = countReads ? shown : acknowledged;
   const [writes, reads]: [RankedWrite[], RankedRead[]] = [[], []];
-  const successors = new Map<TracedWrite, Successor[]>();
-  const successorsOf = (write: TracedWrite): Successor[] => successors.getOrInsertComputed(write, () => []);
+  const successors = new Map<RegisterWrite, Successor[]>();
+  const successorsOf = (write: RegisterWrite): Successor[] => successors.getOrInsertComputed(write, () => []);
   for (const { operation, register: key, isRead, write } of accesses) {
     const effect = isRead ? undefined : effects.get(operation);
     if (effect === undefined) continue;

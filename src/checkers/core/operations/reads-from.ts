@@ -7,11 +7,11 @@ import { acknowledgedAt } from './precedence.ts';
 import { resultOf, valueError } from './values.ts';
 
 /** A write of one register that did not fail. */
-export interface TracedWrite extends Access {
+export interface RegisterWrite extends Access {
   /** The key as canonical text. */
   readonly register: string;
   /** For a conditional write that took effect, the write of the value that it found. */
-  replaced: TracedWrite | undefined;
+  replaced: RegisterWrite | undefined;
   /** The history index before which it can't have taken effect: its own invocation, or that of a write it follows. */
   notBefore: number;
 }
@@ -30,24 +30,24 @@ export interface TracedAccess extends Access {
    * The write that produced the value, which for a write is the operation itself. Undefined for a read that returned
    * null, or that ended before any write of its value began.
    */
-  readonly write: TracedWrite | undefined;
+  readonly write: RegisterWrite | undefined;
   /** For a read of null: the delete that may have taken effect last, among deletes invoked before the read ended. */
   readonly lastDelete: Invocation | undefined;
 }
 
 /** For each write that certainly took effect, the first completion that shows this. */
-export type Effects = ReadonlyMap<Invocation, Operation>;
+export type WriteProofs = ReadonlyMap<Invocation, Operation>;
 
-export interface Trace {
+export interface ReadsFrom {
   /**
    * In the order in which they can depend on each other: a write counts from its invocation, because it may be read
    * before it completes, and a read from its completion. A comparison comes just before its write.
    */
   readonly accesses: readonly TracedAccess[];
   /** What acknowledgements show: a write's own, or that of a conditional write that follows it. */
-  readonly acknowledged: Effects;
+  readonly acknowledged: WriteProofs;
   /** What acknowledgements and reads show. */
-  readonly shown: Effects;
+  readonly shown: WriteProofs;
 }
 
 /**
@@ -55,21 +55,21 @@ export interface Trace {
  *
  * @throws HistoryError for an unknown operation, or if a value other than null is written to a key twice
  */
-export function traceAccesses(history: History, operations: KeyOperations): Trace {
+export function traceAccesses(history: History, operations: KeyOperations): ReadsFrom {
   if (!VIEWS.has(operations)) VIEWS.set(operations, (given) => trace(given, operations));
   return history.view(VIEWS.get(operations)!);
 }
 
 /** Caches one view function per `KeyOperations`, so that checks with the same operations trace a history only once. */
-const VIEWS = new WeakMap<KeyOperations, (history: History) => Trace>();
+const VIEWS = new WeakMap<KeyOperations, (history: History) => ReadsFrom>();
 
 type Event = Omit<TracedAccess, 'lastDelete'> & { lastDelete: Invocation | undefined; readonly index: number };
 
-function trace(history: History, operations: KeyOperations): Trace {
+function trace(history: History, operations: KeyOperations): ReadsFrom {
   const { reads, writes } = readAccesses(history, operations);
   const table = new WriteTable(writes);
   const events: Event[] = [];
-  const add = (kind: 'read' | 'write' | 'comparison', access: Access, index: number, write?: TracedWrite): void => {
+  const add = (kind: 'read' | 'write' | 'comparison', access: Access, index: number, write?: RegisterWrite): void => {
     const { operation, key, value, expected } = access;
     const [isRead, isComparison] = [kind !== 'write', kind === 'comparison'];
     const register = write?.register ?? canonicalText(key);
@@ -126,9 +126,9 @@ function traceAbsences(events: readonly Event[]): void {
 }
 
 class WriteTable {
-  readonly all: TracedWrite[] = [];
-  readonly #byValue = new Map<string, TracedWrite>();
-  readonly #conditional: ReadonlyMap<Invocation, readonly TracedWrite[]>;
+  readonly all: RegisterWrite[] = [];
+  readonly #byValue = new Map<string, RegisterWrite>();
+  readonly #conditional: ReadonlyMap<Invocation, readonly RegisterWrite[]>;
 
   constructor(writes: readonly Access[]) {
     for (const { operation, key, value, expected } of writes) {
@@ -145,7 +145,7 @@ class WriteTable {
   }
 
   /** The write of a value, if it began before an index. */
-  find(register: string, value: unknown, index: number): TracedWrite | undefined {
+  find(register: string, value: unknown, index: number): RegisterWrite | undefined {
     const write = this.#byValue.get(`${register} ${canonicalText(value)}`);
     return write !== undefined && write.operation.invoke.index < index ? write : undefined;
   }
@@ -156,12 +156,12 @@ class WriteTable {
    * @param proofs successful accesses that have a write, in the order of their completions
    * @param link whether to look up what conditional writes replaced, instead of following the known links
    */
-  effectsOf(proofs: readonly TracedAccess[], link: boolean): Effects {
+  effectsOf(proofs: readonly TracedAccess[], link: boolean): WriteProofs {
     const effects = new Map<Invocation, Operation>();
     for (const { operation, write } of proofs) {
       const result = resultOf(operation);
-      const chain: TracedWrite[] = [];
-      const prove = (proven: TracedWrite | undefined): void => {
+      const chain: RegisterWrite[] = [];
+      const prove = (proven: RegisterWrite | undefined): void => {
         if (proven === undefined || effects.has(proven.operation)) return;
         effects.set(proven.operation, result);
         chain.push(...(this.#conditional.get(proven.operation) ?? []));
