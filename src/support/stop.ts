@@ -1,7 +1,7 @@
 // Ends work that blocks the thread, soon after Ctrl-C or the time limit. Timers and signal handlers cannot, since they
 // need the event loop. Every run polls this module, so no caller has to pass a signal on.
 import { INTERRUPT_GRACE_MILLIS } from './deadline.ts';
-import { isTimeout, runAsScript } from './endless-loops/step-timeout.ts';
+import { isScriptTimeout, runAsScript } from './endless-loops/step-timeout.ts';
 
 const POLL_MILLIS = 100;
 
@@ -81,6 +81,6 @@ export function untilStopped<T>(compute: () => T): T {
   try {
     return runAsScript(compute, Math.max(1, end - now));
   } catch (error) {
-    throw isTimeout(error) ? new StoppedError() : error;
+    throw isScriptTimeout(error) ? new StoppedError() : error;
   }
 }

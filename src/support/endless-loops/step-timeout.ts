@@ -54,7 +54,7 @@ export function withStepTimeout<T>(operations: number, compute: (timeout: StepTi
   try {
     return compute({ millis, run: (step) => runAsScript(step, millis) });
   } catch (error) {
-    if (!isTimeout(error)) throw error;
+    if (!isScriptTimeout(error)) throw error;
   }
   return repeatWithSampler(millis, compute);
 }
@@ -68,7 +68,7 @@ function repeatWithSampler<T>(millis: number, compute: (timeout: StepTimeout) =>
     try {
       return runAsScript(step, millis);
     } catch (error) {
-      if (!isTimeout(error)) throw error;
+      if (!isScriptTimeout(error)) throw error;
       const advice = 'Look for an endless loop. If the code is only slow, raise CAPCHECK_MAX_STEP_SECONDS.';
       const summary = `timeout: the model is stuck; it computed for ${millis / 1000} s without waiting. ${advice}`;
       throw new StuckError(summary, sampler.sample);
@@ -92,9 +92,9 @@ export function runAsScript<T>(step: () => T, millis: number): T {
   return vm.runInContext('step()', Object.assign(context, { step }), { timeout, displayErrors: false }) as T;
 }
 
-export function isTimeout(error: unknown): boolean {
+export function isScriptTimeout(error: unknown): boolean {
   const { code, cause } = (error ?? {}) as NodeJS.ErrnoException;
-  return code === 'ERR_SCRIPT_EXECUTION_TIMEOUT' || (cause !== undefined && isTimeout(cause));
+  return code === 'ERR_SCRIPT_EXECUTION_TIMEOUT' || (cause !== undefined && isScriptTimeout(cause));
 }
 
 /**
