@@ -1,5 +1,5 @@
 // Reads a history from bytes, wherever they come from. `read.ts` adds files and Node's streams.
-import { quoted } from '../support/shell-words.ts';
+import { quotedFlag } from '../support/shell-words.ts';
 import { assume, type ReaderAssumption } from './assumption.ts';
 import { concat, copyOf, utf8Of } from './bytes.ts';
 import { isPlainObject } from './canonical.ts';
@@ -326,7 +326,7 @@ function guessStamps({ intake, conversion }: Input, { field, otherwise }: Stamps
   const text = `the field ${show(name)} gives the ${field === 'call' ? 'start' : 'end'} of each call`;
   if (otherwise === undefined) return assume.declared(`${text}, since the calls of a client would overlap otherwise`);
   const [asEnd, asStart] = [`${name}=return`, `${name}=call`];
-  const advice = `If it does, add --map ${quoted(asEnd)}. If it gives the start, add --map ${quoted(asStart)}`;
+  const advice = `If it does, add ${quotedFlag('--map', asEnd)}. If it gives the start, add ${quotedFlag('--map', asStart)}`;
   const guess = assume.guessed(text, advice, () => {
     const other = new Intake({ renumber: true, independent: intake.independent });
     return new History(

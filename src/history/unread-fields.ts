@@ -1,5 +1,5 @@
 // A field that nothing reads is guessed to mean nothing. That is doubtful if it could give what the records lack.
-import { quoted } from '../support/shell-words.ts';
+import { quotedFlag } from '../support/shell-words.ts';
 import { assume, type ReaderAssumption } from './assumption.ts';
 import {
   isDate,
@@ -277,11 +277,13 @@ export class UnreadFields {
     const words = unknown
       .slice(0, MAX_OUTCOMES)
       .map((content) => (typeof content === 'string' ? content : show(content)));
-    const rename = `--rename ${quoted(words.map((word) => `${word}=OUTCOME`).join())}, where each is ok, fail or info`;
+    const rename = `${quotedFlag('--rename', words.map((word) => `${word}=OUTCOME`).join())}, where each is ok, fail or info`;
     const use =
-      count < this.#count && !isRead ? `--map ${quoted(`${name}=error`)}` : `--map ${quoted(`${name}=type`)} ${rename}`;
+      count < this.#count && !isRead
+        ? `${quotedFlag('--map', `${name}=error`)}`
+        : `${quotedFlag('--map', `${name}=type`)} ${rename}`;
     const text = `the field ${show(name)} does not give the outcomes`;
-    return assume.guessed(text, `If it does, add ${use}. If not, add --ignore-field ${quoted(name)}`, undefined);
+    return assume.guessed(text, `If it does, add ${use}. If not, add ${quotedFlag('--ignore-field', name)}`, undefined);
   }
 }
 
@@ -310,7 +312,7 @@ function hasReturn(record: Fields): boolean {
 
 /** A check is sound without the durations, but decides less. */
 function noteDuration({ name }: Unread): FixableGuess {
-  const text = `the lengths of the calls are unknown; if ${show(name)} gives them, add --map ${quoted(`${name}=duration`)}`;
+  const text = `the lengths of the calls are unknown; if ${show(name)} gives them, add ${quotedFlag('--map', `${name}=duration`)}`;
   return { ...assume.declared(text), fix: { flags: {} } };
 }
 
@@ -330,7 +332,7 @@ function guessZeros(): FixableGuess {
 
 function guessAbout({ name }: Unread, what: string, ours: string): FixableGuess {
   const pair = `${name}=${ours}`;
-  const advice = `If it does, add --map ${quoted(pair)}. If not, add --ignore-field ${quoted(name)}`;
+  const advice = `If it does, add ${quotedFlag('--map', pair)}. If not, add ${quotedFlag('--ignore-field', name)}`;
   const guess = assume.guessed(`the field ${show(name)} does not give the ${what}`, advice, undefined);
   const isUsual = usualField(name) !== undefined;
   const alternatives = [{ flags: { ignoreField: [name] }, condition: `${name} does not give the ${what}` }];

@@ -4,6 +4,7 @@ import { progressNotes, progressTables } from '../../checkers/progress/progress-
 import { formatParts, withStepsOnLines } from '../../history/text/part.ts';
 import type { formatTable as FormatTable } from '../../report/reporters/text/table.ts';
 import { describeExercised, paintVerdict } from '../../report/reporters/text/words.ts';
+import { quotedFlag } from '../../support/shell-words.ts';
 import type { CheckFinding, FileResult } from './check.ts';
 import type { Headline } from './circumstances.ts';
 
@@ -40,7 +41,9 @@ export function formatFindings(file: string, findings: readonly CheckFinding[], 
 
 /** The line that keeps the guarantees that hold from passing for the whole. */
 function formatUntested({ verdict, guarantees: findings, notTested = [] }: FileResult): string {
-  const held = findings.filter((one) => one.verdict.verdict === 'holds').map(({ name }) => `--guarantee ${name}`);
+  const held = findings
+    .filter((one) => one.verdict.verdict === 'holds')
+    .map(({ name }) => quotedFlag('--guarantee', name));
   if (notTested.length === 0 || held.length === 0 || verdict === 'violated') return '';
   const advice = verdict === 'vacuous' ? `. To ask for less, add ${held.join(' ')}` : '';
   return `  ${paintVerdict(verdict)}; not tested: ${notTested.join(', ')}${advice}\n`;

@@ -17,7 +17,6 @@ import { runPlan } from '../../search/plans/run-plan.ts';
 import type { SeedRange, Setting } from '../../search/plans/setting.ts';
 import { kindsIn } from '../../search/shrink/faults.ts';
 import { hasPassed } from '../../support/deadline.ts';
-import { quoted } from '../../support/shell-words.ts';
 import { isAboutInput } from '../input-errors.ts';
 import type { KeepOptions } from './keep-failures.ts';
 import type { StopConditions } from './run-with-progress.ts';
@@ -151,5 +150,5 @@ function leaveOut(
     ...(operations === defaultOperationsOf(system) ? [] : ['--ops', String(operations)]),
     ...(guarantee ?? []).flatMap((name) => ['--guarantee', name]),
   ];
-  return { kind, command: commandLine(system, ['run', ...[system.name, ...flags].map(quoted)]) };
+  return { kind, command: commandLine(system, ['run', system.name, ...flags]) };
 }

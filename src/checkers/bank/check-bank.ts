@@ -4,6 +4,7 @@ import type { History } from '../../history/history.ts';
 import { countOf } from '../../history/text/plain-text.ts';
 import { cite, sentence, type Sentence } from '../../history/text/sentence.ts';
 import { checkOptions, is } from '../../support/options.ts';
+import { quotedFlag } from '../../support/shell-words.ts';
 import { withAssumptions } from '../core/assumptions.ts';
 import { Findings } from '../core/findings.ts';
 import type { StepBudget } from '../core/graph/path.ts';
@@ -175,7 +176,7 @@ export function checkBank(history: History, options: BankOptions = {}): Verdict 
     return {
       verdict: 'vacuous',
       exercised,
-      reason: `no read preceded the first transfer, so money may have been lost before any read. If the bank began with ${total}, add --total ${total} (option \`total\`)`,
+      reason: `no read preceded the first transfer, so money may have been lost before any read. If the bank began with ${total}, add ${quotedFlag('--total', String(total))} (option \`total\`)`,
     };
   if (anomalies.length === 0 && exercised.undecidedBalances > 0)
     return {

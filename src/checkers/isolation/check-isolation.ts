@@ -3,7 +3,7 @@ import { canonicalText, identityOf } from '../../history/canonical.ts';
 import type { History } from '../../history/history.ts';
 import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
 import { checkOptions, is, type Schema } from '../../support/options.ts';
-import { quoted } from '../../support/shell-words.ts';
+import { quotedFlag } from '../../support/shell-words.ts';
 import { type InitialValues, nameOfKey } from '../core/operations/initial-values.ts';
 import { withOtherType } from '../core/operations/values.ts';
 import { type Exercised, type Verdict, withinHeap } from '../core/verdict.ts';
@@ -327,10 +327,10 @@ function hintOnInitial(transactions: Transactions): string | undefined {
   // which would be read as a map of keys.
   const canBeShared = !value.startsWith('{') && !hasValue((one) => one instanceof ReadCondition && one !== ABSENT);
   if (canBeShared && firsts.every((first) => first.value === value))
-    return `${value} was read before any transaction wrote it; if all keys start with this value, pass --initial ${quoted(value)} (option \`initial\`)`;
+    return `${value} was read before any transaction wrote it; if all keys start with this value, pass ${quotedFlag('--initial', value)} (option \`initial\`)`;
   if (values.length > MAX_LISTED_KEYS || !values.every(({ isEarly }) => isEarly)) return undefined;
   const byKey = values.map((first) => `${JSON.stringify(nameOfKey(keys[first.key]))}:${first.value}`);
-  return `some values were read before any transaction wrote them; if the keys start with these, pass --initial ${quoted(`{${byKey.join(',')}}`)} (option \`initial\`)`;
+  return `some values were read before any transaction wrote them; if the keys start with these, pass ${quotedFlag('--initial', `{${byKey.join(',')}}`)} (option \`initial\`)`;
 }
 
 /** Returns undefined if a value seems to change type between write and read, since that is a different problem. */

@@ -4,6 +4,7 @@ import { show } from '../../history/history-error.ts';
 import type { Operation } from '../../history/operation.generated.ts';
 import { LIST_OF, STATUSES } from '../../history/payment-names.ts';
 import { type Fields, isFields } from '../../history/text/values.ts';
+import { quotedFlag } from '../../support/shell-words.ts';
 import type { CallShape } from '../core/operations/signatures.ts';
 import { valueError } from '../core/operations/values.ts';
 import { canonicalAmount, isAmount, unitsOf } from './amounts.ts';
@@ -111,7 +112,7 @@ export function paymentStatus(payment: Fields, entry: Operation): Status {
   if (status !== undefined) return status;
   throw valueError(
     entry,
-    `unknown status ${show(given)} in ${entry.f}. Say what it means with --rename ${typeof given === 'string' ? given : show(given)}=STATUS (succeeded, refunded, pending or failed), or translate it in the client`,
+    `unknown status ${show(given)} in ${entry.f}. Say what it means with ${quotedFlag('--rename', `${typeof given === 'string' ? given : show(given)}=STATUS`)} (succeeded, refunded, pending or failed), or translate it in the client`,
   );
 }
 

@@ -4,6 +4,7 @@ import { HistoryError, show } from '../../history/history-error.ts';
 import { scalarsOf } from '../../history/mentions.ts';
 import type { Operation } from '../../history/operation.generated.ts';
 import { cite, sentence, type Sentence } from '../../history/text/sentence.ts';
+import { quotedFlag } from '../../support/shell-words.ts';
 import { unexpectedKey } from '../core/operations/validated.ts';
 import {
   assertSameMicroOperations,
@@ -262,7 +263,7 @@ export class Writers {
       ?.find((invoke) => wanted.every((text) => scalarsOf(invoke.value).some((own) => own.text === text)));
     if (suspect === undefined || value === null) return;
     throw new HistoryError(
-      `${suspect.f} may have written ${show(value)} to key ${show(key)}, but is not a write, append or cas of a [key, value]. Say which it is, as with --rename ${suspect.f}=write`,
+      `${suspect.f} may have written ${show(value)} to key ${show(key)}, but is not a write, append or cas of a [key, value]. Say which it is, as with ${quotedFlag('--rename', `${suspect.f}=write`)}`,
       { operation: suspect.index, field: 'f' },
     );
   }
@@ -317,7 +318,7 @@ export class TimestampedInput {
       if (keyAccessesOf(f, value).length > 0) return;
       if (isTimed && Array.isArray(value) && value.length === 2)
         throw new HistoryError(
-          `${f} has a timestamp and a [key, value], but is not a read, write, append or cas. Say which it is, as with --rename ${f}=read`,
+          `${f} has a timestamp and a [key, value], but is not a read, write, append or cas. Say which it is, as with ${quotedFlag('--rename', `${f}=read`)}`,
           { operation: position, field: 'f' },
         );
       this.#assumed.add(`${f} is not a transaction and changed nothing`);

@@ -12,7 +12,7 @@ import type { Fields } from '../../history/text/values.ts';
 import type { FixableGuess } from '../../history/unread-fields.ts';
 import { detectFormat } from '../../history/format.ts';
 import { UsageError } from '../../support/errors.ts';
-import { quoted, shellWord } from '../../support/shell-words.ts';
+import { quotedFlag, shellWord } from '../../support/shell-words.ts';
 import type { CheckOptions } from './check-options.ts';
 import { suggestNames } from './suggest-names.ts';
 
@@ -239,8 +239,7 @@ export function checkCommand(file: string, options: CheckOptions): string {
   const flags = Object.entries(options).flatMap(([name, given]) => {
     const flag = flagOf(name);
     if (typeof given === 'boolean') return given ? flag : flag.replace('--', '--no-');
-    // A value that begins with a dash would be taken for a flag.
-    return [given].flat().map((one) => `${flag}${one.startsWith('-') ? '=' : ' '}${quoted(one)}`);
+    return [given].flat().map((one) => quotedFlag(flag, one));
   });
   return ['npx capcheck check', shellWord(file), ...flags].join(' ');
 }

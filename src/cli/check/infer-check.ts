@@ -11,6 +11,7 @@ import { readHistory } from '../../history/read.ts';
 import { isEtcdReport, JEPSEN_FILES, SAVED_HISTORY } from '../../history/run-folder.ts';
 import { openSource } from '../../history/source.ts';
 import { UsageError } from '../../support/errors.ts';
+import { quotedFlag } from '../../support/shell-words.ts';
 import { MAELSTROM_WORKLOADS } from '../../workloads/catalogue/maelstrom-names.ts';
 import type { CommandInput } from '../command.ts';
 import type { CheckOptions } from './check-options.ts';
@@ -117,7 +118,7 @@ async function inferBank(path: string, given: CheckOptions): Promise<InferredChe
       );
     options.accounts = stringifyJson(accounts);
   }
-  const flags = Object.entries(options).map(([name, value]) => `--${name} ${value}`);
+  const flags = Object.entries(options).map(([name, value]) => quotedFlag(`--${name}`, value));
   const mayOverdraw = /^[ {]:negative-balances\? true\b/m.test(log) && given.negativeBalances === undefined;
   if (mayOverdraw) flags.push('--negative-balances');
   if (flags.length === 0) return undefined;

@@ -4,6 +4,7 @@ import type { Run } from '../../definition/run.ts';
 import { fileBeside } from '../../search/cases/saved-run.ts';
 import { UsageError } from '../../support/errors.ts';
 import { readText } from '../../support/read-text.ts';
+import { quotedFlag } from '../../support/shell-words.ts';
 import type { CommandInput } from '../command.ts';
 import { openCase } from '../options/open-case.ts';
 
@@ -29,5 +30,9 @@ export async function inferSavedClaim(
     throw new UsageError(
       `${caseFile}: a verdict depends on secrets that the saved history lacks. Replay the case, or run the test with "secrets: false".`,
     );
-  return { options: { claim: system.name }, assumption: `--claim ${system.name}, from case.json`, catalog };
+  return {
+    options: { claim: system.name },
+    assumption: `${quotedFlag('--claim', system.name)}, from case.json`,
+    catalog,
+  };
 }

@@ -12,6 +12,7 @@ import { SCHEDULE_PARTS } from '../../nemesis/schedules/catalogue.ts';
 import { formatTable, wrapLine } from '../../report/reporters/text/table.ts';
 import { withCap } from '../../report/reporters/text/words.ts';
 import { SIMULATED_STORES } from '../../services/stores/catalogue.ts';
+import { quoted } from '../../support/shell-words.ts';
 import { parseName } from '../../support/unknown-name-error.ts';
 import type { CommandDefinition } from '../command.ts';
 import { isSourceFile } from '../options/find-modules.ts';
@@ -98,13 +99,13 @@ function formatDetails(systems: readonly System[], name: string, columns = Infin
   if (schedule !== undefined)
     return [
       ...wrapLine(`${name}: ${schedule.description}`, columns, 2),
-      `  Run it  capcheck run SYSTEM --faults ${name}`,
+      `  Run it  capcheck run SYSTEM --faults ${quoted(name)}`,
     ];
   const preset = incident === undefined ? resolveFaults([name], { presets: allPresets(systems) }) : presetOf(incident);
   const effect = preset.description === name ? FAULTS.find(({ kind }) => kind === name)?.action : undefined;
   const owners = systems.filter(({ incidents }) => incidents?.some((known) => known.name === name));
   const choice = [
-    owners.map((owner) => owner.name).join(' ') || 'SYSTEM',
+    ...(owners.length === 0 ? ['SYSTEM'] : owners.map((owner) => owner.name)),
     incident === undefined ? '--faults' : '--scenario',
     name,
   ];
@@ -113,7 +114,7 @@ function formatDetails(systems: readonly System[], name: string, columns = Infin
     ['Rarely', preset.rareKinds.join(', ')],
     ['Schedules', preset.schedule ?? (preset.isOpen === true ? '' : [preset.rotation ?? []].flat().join(', '))],
     ['Source', incident?.source ?? ''],
-    ['Run it', `capcheck run ${choice.join(' ')}`],
+    ['Run it', `capcheck run ${quoted(...choice)}`],
   ].filter(([, text]) => text !== '');
   return [...wrapLine(`${name}: ${effect ?? preset.description}`, columns, 2), ...formatTable(rows, '  ', columns)];
 }

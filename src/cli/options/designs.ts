@@ -7,6 +7,7 @@ import { underLongPartition } from '../../search/campaign/long-partition.ts';
 import { drawPlan } from '../../search/plans/draw-plan.ts';
 import type { Setting } from '../../search/plans/setting.ts';
 import { UsageError } from '../../support/errors.ts';
+import { quoted, quotedFlag } from '../../support/shell-words.ts';
 import type { Flags } from './table.ts';
 
 /** The runs of each design in a comparison, unless the user chooses seeds. */
@@ -29,10 +30,12 @@ export function applyDesigns(catalog: Catalog, chosen: readonly Setting[], flags
   let designs = [{ settings: {} as Record<string, GivenValue>, variant: first.variant }];
   const given = new Set(flags.variant === undefined ? [] : ['variant']);
   for (const { name, values } of set) {
-    if (given.has(name)) throw new UsageError(`${name} is given twice; list its values once, as in --set ${name}=A,B.`);
+    if (given.has(name))
+      throw new UsageError(`${name} is given twice; list its values once, as in --set ${quoted(name)}=A,B.`);
     given.add(name);
     const another = values.find((text) => text.includes('='));
-    if (another !== undefined) throw new UsageError(`each setting needs a --set of its own, as in --set ${another}.`);
+    if (another !== undefined)
+      throw new UsageError(`each setting needs a --set of its own, as in ${quotedFlag('--set', another)}.`);
     designs = designs.flatMap((design) =>
       values.map((text) => {
         if (name === 'variant') return { ...design, variant: text === 'none' ? null : variantNamed(system, text).name };

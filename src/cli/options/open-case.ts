@@ -6,6 +6,7 @@ import { readCaseFile, validateCase } from '../../search/cases/case-file.ts';
 import type { OpenedCase } from '../../search/cases/recorded-case.ts';
 import { fileBeside } from '../../search/cases/saved-run.ts';
 import { UsageError } from '../../support/errors.ts';
+import { shellWord } from '../../support/shell-words.ts';
 import { changedVariables } from '../../support/variables.ts';
 import type { CommandInput } from '../command.ts';
 import { type OptionName, refuseFlags } from './table.ts';
@@ -21,7 +22,7 @@ export async function openCase(
 ): Promise<OpenedCase> {
   if (/^[\w-]+$/.test(path) && !existsSync(path) && (await load()).systems.some(({ name }) => name === path))
     throw new UsageError(
-      `${path} is a system; expected a case file, which \`capcheck run ${path}\` writes for each failure.`,
+      `${path} is a system; expected a case file, which \`capcheck run ${shellWord(path)}\` writes for each failure.`,
     );
   const content = readCaseFile(path);
   // Compare environment variables after loading, since the test file may set some. Warn even if loading fails, since a

@@ -3,6 +3,7 @@ import { dirname } from 'node:path';
 import type { ChosenReporter, ReporterName } from '../../report/reporters/run-reporters.ts';
 import { UsageError } from '../../support/errors.ts';
 import { prepareDirectory } from '../../support/prepare-directory.ts';
+import { quotedFlag } from '../../support/shell-words.ts';
 import { parseName } from '../../support/unknown-name-error.ts';
 import type { Flags } from './table.ts';
 
@@ -23,7 +24,7 @@ export function chooseReporters({ reporter = [], json, verbose }: Flags): readon
   const [document] = shown.filter((name) => DOCUMENTS.includes(name));
   if (document !== undefined && shown.length > 1)
     throw new UsageError(
-      `${shown.join(' and ')} cannot share standard output; redirect one to a file, as in --reporter ${document}=${document}.out.`,
+      `${shown.join(' and ')} cannot share standard output; redirect one to a file, as in ${quotedFlag('--reporter', `${document}=${document}.out`)}.`,
     );
   for (const { file } of chosen) {
     if (file === undefined) continue;

@@ -3,6 +3,7 @@ import { presetNamed, systemNamed } from '../../definition/systems/look-up.ts';
 import { DEFAULT_SEARCH } from '../../nemesis/preset.ts';
 import { UsageError } from '../../support/errors.ts';
 import type { Shard } from '../../support/shard.ts';
+import { quotedFlag } from '../../support/shell-words.ts';
 import { UnknownNameError } from '../../support/unknown-name-error.ts';
 import { codeVersion } from '../cases/code-version.ts';
 import { type SeedRange, type Setting, settingKey } from '../plans/setting.ts';
@@ -62,7 +63,7 @@ function sharesOf(
 function findCanary({ defaults, variants: exported }: Catalog, given: string, settings: readonly Setting[]): Setting {
   if (exported.has(given))
     throw new UsageError(
-      `--canary needs an injected bug that declares which guarantee it breaks; to run this export, use --variant ${given}.`,
+      `--canary needs an injected bug that declares which guarantee it breaks; to run this export, use ${quotedFlag('--variant', given)}.`,
     );
   const candidates = defaults.flatMap(({ name: system, variants }) =>
     variants.map(({ name, preset = DEFAULT_SEARCH }) => ({ system, name, preset })),

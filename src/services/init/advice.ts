@@ -1,4 +1,5 @@
 import { existsSync } from 'node:fs';
+import { shellWord } from '../../support/shell-words.ts';
 import { implementationOf } from '../definition/nodes/node-definition.ts';
 import { missingRequirements } from '../definition/nodes/requirements.ts';
 import { hasProgram } from '../support/machine.ts';
@@ -39,6 +40,6 @@ function howToRun({ start, stores, migrate }: Service, file: string, platform: P
   if (platform.name !== 'linux' && stores.length > 0) obstacle = 'real stores are simulated only on Linux';
   else if (hasCommands) obstacle = platform.whyNoHosts();
   return obstacle === undefined
-    ? ['Run the test:', `  npx capcheck run ${file} --seeds 1..5`]
-    : [`Run the test with real processes, because ${obstacle}:`, `  npx capcheck live ${file}`];
+    ? ['Run the test:', `  npx capcheck run ${shellWord(file)} --seeds 1..5`]
+    : [`Run the test with real processes, because ${obstacle}:`, `  npx capcheck live ${shellWord(file)}`];
 }

@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { type FaultKind, needsDefinition, NOT_DEFINED } from '../../nemesis/faults/catalogue.ts';
 import { isCustomKind } from '../../nemesis/faults/custom.ts';
+import { quotedFlag } from '../../support/shell-words.ts';
 import type { Requirement } from '../definition/nodes/live-role.ts';
 import { describeMissing, missingRequirements } from '../definition/nodes/requirements.ts';
 import { isAtomic, type Test, whyUntouchable } from '../definition/tests/test.ts';
@@ -181,7 +182,7 @@ export function examineMachine(files: readonly ReadonlyMap<string, Test>[]): rea
       ...[...unchecked].map((role) => `  role ${role}: not checked, because it declares no requirements`),
       ...[...variants].flatMap(([variant, test]) => [
         [
-          `  --variant ${variant}`,
+          `  ${quotedFlag('--variant', variant)}`,
           test.description && `: ${test.description}`,
           test.expect && ` (${test.expect})`,
         ].join(''),

@@ -43,11 +43,6 @@ export function nodeArgv(file: string, ...imported: readonly string[]): readonly
   return [process.execPath, '--import', loader.href, file];
 }
 
-/** Quotes words for a POSIX shell. */
-export function quoteForShell(...words: readonly (string | number)[]): string {
-  return words.map((word) => `'${String(word).replaceAll("'", `'\\''`)}'`).join(' ');
-}
-
 /**
  * Runs a program to its end, and returns its output.
  *

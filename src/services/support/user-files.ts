@@ -20,8 +20,8 @@ import { cacheFolder } from '../../support/build-cache.ts';
 import { ModuleError } from '../../support/errors.ts';
 import { findProgram, SEARCH_PATH } from '../../support/find-program.ts';
 import { memoized } from '../../support/memoized.ts';
+import { quoted } from '../../support/shell-words.ts';
 import { inOwnLoopback, rights } from './machine.ts';
-import { quoteForShell } from './processes.ts';
 import { makeTemporaryFolder } from './temporary-folder.ts';
 
 /** Programs expect to write here, as they do to their project and their home folder. */
@@ -112,17 +112,17 @@ export function planOverlays(folder: string, kept: readonly string[]): Overlays 
   const script = [
     'set -e',
     'start=$PWD',
-    `mount -t tmpfs tmpfs ${quoteForShell(stage)}`,
-    `cd ${quoteForShell(stage)}`,
+    `mount -t tmpfs tmpfs ${quoted(stage)}`,
+    `cd ${quoted(stage)}`,
     ...mounts.filter(({ isWritable }) => isWritable).map(({ path }) => makeReadOnly(path)),
     'mkdir real',
-    `mount --rbind ${quoteForShell(own)} real`,
+    `mount --rbind ${quoted(own)} real`,
     // Prepare all views before moving any, since a folder's view hides the real folders below it.
     ...views.map(({ name, steps }) => `if ${steps}; then : > ${name}.ready; fi 2> /dev/null`),
     ...views
       .toSorted((a, b) => a.path.length - b.path.length)
-      .map(({ path, name }) => `[ ! -e ${name}.ready ] || mount -nc --move ${name}.view ${quoteForShell(path)}`),
-    `mount -nc --rbind . ${quoteForShell(stage)}`,
+      .map(({ path, name }) => `[ ! -e ${name}.ready ] || mount -nc --move ${name}.view ${quoted(path)}`),
+    `mount -nc --rbind . ${quoted(stage)}`,
     'cd "$start"',
   ].join('\n');
   return { script, layers: [join(stage, '0'), join(stage, 'real')] };
@@ -130,21 +130,21 @@ export function planOverlays(folder: string, kept: readonly string[]): Overlays 
 
 /** The table of mounts also lists those that later ones have covered. They can be neither changed nor reached. */
 function makeReadOnly(path: string): string {
-  const quoted = quoteForShell(path);
-  return `mount -o remount,bind,ro ${quoted} || ! mountpoint -q ${quoted}`;
+  const word = quoted(path);
+  return `mount -o remount,bind,ro ${word} || ! mountpoint -q ${word}`;
 }
 
 function keepReal(path: string, name: string): string {
-  return `mkdir ${name}.view && mount --bind ${quoteForShell(path)} ${name}.view && mount -o remount,bind,rw ${name}.view`;
+  return `mkdir ${name}.view && mount --bind ${quoted(path)} ${name}.view && mount -o remount,bind,rw ${name}.view`;
 }
 
 function overlay(path: string, name: string): string {
   const status = statSync(path);
-  if (!status.isDirectory()) return `: > ${name}.view && mount --bind ${quoteForShell(path)} ${name}.view`;
+  if (!status.isDirectory()) return `: > ${name}.view && mount --bind ${quoted(path)} ${name}.view`;
   // The top of an overlay has the mode of its upper layer. A descriptor needs no escaping, unlike a path.
   const mode = ((status.mode & 0o7777) | 0o700).toString(8);
   const options = `lowerdir=/proc/self/fd/9,upperdir=${name},workdir=${name}.work,${overlayOptions()}`;
-  return `mkdir -m ${mode} ${name} ${name}.work ${name}.view && mount -t overlay -o ${options} overlay ${name}.view 9< ${quoteForShell(path)}`;
+  return `mkdir -m ${mode} ${name} ${name}.work ${name}.view && mount -t overlay -o ${options} overlay ${name}.view 9< ${quoted(path)}`;
 }
 
 /** Leaves a process in the background, which keeps the namespaces while capcheck and a file exist. Prints its id. */

@@ -246,11 +246,11 @@ describe('validateOperation', () => {
   test.each([
     [
       { type: 'okay' },
-      'field "type": "okay" is not a type; expected invoke, ok, fail or info. To translate it, use --rename okay=…',
+      'field "type": "okay" is not a type; expected invoke, ok, fail or info. To translate it, use --rename okay=NAME',
     ],
     [
       { type: 3 },
-      'field "type": 3 is not a type; expected invoke, ok, fail or info. To translate it, use --rename 3=…',
+      'field "type": 3 is not a type; expected invoke, ok, fail or info. To translate it, use --rename 3=NAME',
     ],
     [{ type: undefined }, 'field "type": is missing; expected invoke, ok, fail or info'],
     [{ index: -1 }, 'field "index": -1 is not an index; expected a non-negative integer'],

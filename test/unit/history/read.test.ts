@@ -96,7 +96,7 @@ describe('errors have file, line and field', () => {
     [
       'an unknown type',
       good + '{"process":0,"type":"okay","f":"read"}',
-      'line 2, field "type": "okay" is not a type; expected invoke, ok, fail or info. To translate it, use --rename okay=…',
+      'line 2, field "type": "okay" is not a type; expected invoke, ok, fail or info. To translate it, use --rename okay=NAME',
     ],
     [
       'a completion without invocation',

@@ -1,5 +1,6 @@
 import { declarationsOf } from '../../../history/declarations.ts';
 import { History } from '../../../history/history.ts';
+import { quotedFlag } from '../../../support/shell-words.ts';
 import { UnknownNameError } from '../../../support/unknown-name-error.ts';
 
 /** For each operation name that a checker defines, the system's name for it; undefined if the system has no such operation. */
@@ -58,7 +59,9 @@ export function adviceOnName(f: string, known: readonly string[]): string | unde
   const synonym = known.find((name) => meaningOf(name) === meaningOf(f));
   // If the workload has `generate`, `get` is ambiguous: it could mean either `read` or `generate`.
   if (synonym === 'read' && known.includes('generate')) return undefined;
-  return synonym === undefined ? undefined : `To read ${f} as ${synonym}, use --rename ${f}=${synonym} (\`names\`).`;
+  return synonym === undefined
+    ? undefined
+    : `To read ${f} as ${synonym}, use ${quotedFlag('--rename', `${f}=${synonym}`)} (\`names\`).`;
 }
 
 function meaningOf(f: string): string {

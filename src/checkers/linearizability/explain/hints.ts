@@ -2,7 +2,7 @@ import { sameValue } from '../../../history/canonical.ts';
 import type { Columns } from '../../../history/columns.ts';
 import { stringifyJson } from '../../../history/json/exact-json.ts';
 import { INVOKE, OK } from '../../../history/operation.ts';
-import { shellWord } from '../../../support/shell-words.ts';
+import { quotedFlag } from '../../../support/shell-words.ts';
 import { HINT_ON_FAIL } from '../../core/describe.ts';
 import { add, isInteger } from '../../core/operations/integer.ts';
 import { INDEPENDENT_HINT, looksIndependent } from '../advice.ts';
@@ -116,9 +116,7 @@ function initialHint(columns: Columns, { anomaly, core }: FoundViolation, initia
     else if (columns.type[position] === OK && !updated.has(columns.key[position]))
       if (!sameValue(recordedValueAt(columns, position), state)) return undefined;
   }
-  const option = isState
-    ? `--initial ${typeof state === 'string' ? shellWord(stringifyJson(state)) : stringifyJson(state)}`
-    : '--initial';
+  const option = isState ? quotedFlag('--initial', stringifyJson(state)) : '--initial';
   const what = isRead(read.call) || f === 'cas' ? 'this was read' : 'this happened';
   return `${what} before any update succeeded: if the initial state is not ${initial}, set it with ${option} (\`initial\`)`;
 }

@@ -4,6 +4,7 @@ import { assume } from '../../../history/assumption.ts';
 import { sameValue } from '../../../history/canonical.ts';
 import type { Columns } from '../../../history/columns.ts';
 import { INVOKE, OK } from '../../../history/operation.ts';
+import { quotedFlag } from '../../../support/shell-words.ts';
 import { isInteger } from '../../core/operations/integer.ts';
 import type { Assumption, VerdictKind } from '../../core/verdict.ts';
 import { counterpartOf, fIdAt, processAt, typeAt, valueIdAt } from '../events.ts';
@@ -134,7 +135,7 @@ export function doubtOnResults(spec: Spec, otherwise: VerdictKind): Assumption {
   const write = WRITES.get(spec)!;
   return assume.guessed(
     `the results of ${write} are versions or counts`,
-    `If they are previous values, add --rename ${write}=swap. If not, add --ignore-results (\`ignoreResults\`)`,
+    `If they are previous values, add ${quotedFlag('--rename', `${write}=swap`)}. If not, add --ignore-results (\`ignoreResults\`)`,
     otherwise,
   );
 }

@@ -3,7 +3,6 @@ import type { HasSource } from '../../../definition/systems/system.ts';
 import { fileNameOf } from '../../../history/text/plain-text.ts';
 import type { RunResult } from '../../../search/plans/run-result.ts';
 import { faultsName } from '../../../search/plans/setting.ts';
-import { quoted } from '../../../support/shell-words.ts';
 import { commandLine } from '../../command-line.ts';
 
 /** Name of a setting, such as `SYSTEM/VARIANT under everything`. */
@@ -33,14 +32,13 @@ export function caseName(request: Omit<PlanRequest, 'operations'>): string {
  */
 export function replayCommand(code: HasSource, request: PlanRequest): string {
   const { system, variant, preset, outsideFaultModel, scenario, seed, operations } = request;
-  const faults =
-    scenario === undefined ? ['--faults', quoted(preset)] : ['--scenario', quoted(JSON.stringify(scenario))];
+  const faults = scenario === undefined ? ['--faults', preset] : ['--scenario', JSON.stringify(scenario)];
   const flags = [
     ...(variant === null ? [] : ['--variant', variant]),
     ...(outsideFaultModel === null ? faults : ['--outside-fault-model', outsideFaultModel]),
     ...(operations === 0 ? [] : ['--ops', String(operations)]),
   ];
-  return commandLine(code, ['replay', quoted(system), '--seed', String(seed), ...flags]);
+  return commandLine(code, ['replay', system, '--seed', String(seed), ...flags]);
 }
 
 /** Like `replayCommand`. Undefined for a case's result, since the seed may not reproduce the case's plan. */

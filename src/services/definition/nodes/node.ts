@@ -2,6 +2,7 @@ import { existsSync, realpathSync } from 'node:fs';
 import { isBuiltin } from 'node:module';
 import { join, resolve } from 'node:path';
 import { entryFile } from '../../../support/package-files.ts';
+import { quoted } from '../../../support/shell-words.ts';
 import { MICROS_PER_MILLI } from '../../../support/units.ts';
 import { checkOptions, is, type Schema } from '../../../support/options.ts';
 import { isTypeScript } from '../../support/modules/project.ts';
@@ -226,7 +227,7 @@ class Replacements {
     if (file !== undefined) return file;
     const advice = isPath(specifier)
       ? 'Paths are relative to the test file.'
-      : `Install it: npm install -D ${specifier}`;
+      : `Install it: npm install -D ${quoted(specifier)}`;
     throw new ServiceError(`${this.#role}: replace: cannot find "${specifier}". ${advice}`);
   }
 }

@@ -6,6 +6,7 @@ import { describeExit } from '../../../history/text/exit.ts';
 import type { FaultKind } from '../../../nemesis/faults/catalogue.ts';
 import { isCustomKind } from '../../../nemesis/faults/custom.ts';
 import { attempt } from '../../../support/attempt.ts';
+import { quoted } from '../../../support/shell-words.ts';
 import { CallLayer } from '../../definition/calls/call-layer.ts';
 import {
   type Argv,
@@ -50,7 +51,7 @@ import {
   type Test,
 } from '../../definition/tests/test.ts';
 import { AS_NOBODY, asNobody, spawnAsNobody } from '../../support/machine.ts';
-import { isBusy, processesWith, quoteForShell, runProgram } from '../../support/processes.ts';
+import { isBusy, processesWith, runProgram } from '../../support/processes.ts';
 import { within } from '../../support/within.ts';
 import { trustFor } from '../aliases.ts';
 import { ClockOffsets } from '../clocks.ts';
@@ -277,7 +278,7 @@ export class LiveCluster {
 
   /** See `FaultContext.exec`. */
   async exec(name: string, argv: Argv): Promise<string> {
-    const script = `export CAPCHECK_DATA=${quoteForShell(this.disks.dataOf(name))}; cd "$CAPCHECK_DATA" && exec ${quoteForShell(...argv)}`;
+    const script = `export CAPCHECK_DATA=${quoted(this.disks.dataOf(name))}; cd "$CAPCHECK_DATA" && exec ${quoted(...argv)}`;
     const machine = this.#machines.get(name);
     return machine
       ? String(await machine.run(script))

@@ -2,7 +2,7 @@ import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { PassThrough } from 'node:stream';
 import { packageFile } from '../../../support/package-files.ts';
-import { quoteForShell } from '../../support/processes.ts';
+import { quoted } from '../../../support/shell-words.ts';
 import { within } from '../../support/within.ts';
 
 export const CONNECT_MILLIS = 20_000;
@@ -39,9 +39,9 @@ export class AgentConnection {
     this.closed = new Promise((resolve) => child.on('close', resolve));
     this.ready = within(CONNECT_MILLIS, this.#awaitReady());
     const agent = readFileSync(packageFile('src/services/live/remote/agent.sh'), 'utf8');
-    const variables = `CAPCHECK_AGENT=${quoteForShell(agent)} CAPCHECK_SCRIPT=${quoteForShell(script)}`;
+    const variables = `CAPCHECK_AGENT=${quoted(agent)} CAPCHECK_SCRIPT=${quoted(script)}`;
     child.stdin.on('error', () => undefined);
-    child.stdin.write(`export ${variables}; set -- ${quoteForShell(...call)}; eval "$CAPCHECK_AGENT"; exit\n`);
+    child.stdin.write(`export ${variables}; set -- ${quoted(...call)}; eval "$CAPCHECK_AGENT"; exit\n`);
   }
 
   /** Why the connection closed: the tail of its error output, or else its exit status. */

@@ -2,11 +2,11 @@
 import { spawnSync } from 'node:child_process';
 import { dirname, resolve } from 'node:path';
 import { SEARCH_PATH } from '../../../support/find-program.ts';
+import { quoted } from '../../../support/shell-words.ts';
 import type { Requirement } from '../../definition/nodes/live-role.ts';
 import { describeMissing } from '../../definition/nodes/requirements.ts';
 import { roleOf, type Test } from '../../definition/tests/test.ts';
 import type { MachineSettings } from '../../definition/tests/test-definition.ts';
-import { quoteForShell } from '../../support/processes.ts';
 import { CONNECT_MILLIS } from './connection.ts';
 
 /** A shell command, and what the machine lacks if the command fails. */
@@ -44,10 +44,10 @@ export function missingOnMachine(test: Test, host: string): readonly string[] {
     if (!('program' in requirement)) return [];
     const { program, install } = requirement;
     const lack = `${program} (${install})`;
-    if (!program.includes('/')) return [[`command -v ${quoteForShell(program)}`, lack]];
+    if (!program.includes('/')) return [[`command -v ${quoted(program)}`, lack]];
     const path = resolve(directory, program);
     const isCopied = path.startsWith(`${directory}/`) && describeMissing(requirement, directory) === undefined;
-    return isCopied ? [] : [[`test -e ${quoteForShell(path)}`, lack]];
+    return isCopied ? [] : [[`test -e ${quoted(path)}`, lack]];
   });
   const root = 'log in as root, end "via" with sudo, or make the container privileged';
   return probe(machine, [

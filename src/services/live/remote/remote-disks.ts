@@ -3,9 +3,10 @@ import { readdirSync } from 'node:fs';
 import { mkdir, readFile, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
+import { quoted } from '../../../support/shell-words.ts';
 import type { ProcessCommand } from '../../definition/nodes/live-role.ts';
 import { NOBODY } from '../../support/machine.ts';
-import { quoteForShell, runProgram } from '../../support/processes.ts';
+import { runProgram } from '../../support/processes.ts';
 import { Disks } from '../driver/disks.ts';
 import { damageFolder, type DamageRequest, type FileDamage } from '../driver/file-damage.ts';
 import type { RemoteMachine } from './remote-machine.ts';
@@ -74,9 +75,7 @@ export class RemoteDisks extends Disks {
       const copy = await this.#download(host, 'find data changes -type f -newer prepared');
       const damage = await damageFolder(copy, 0, request);
       if (damage === undefined) return undefined;
-      await this.#machines
-        .get(host)!
-        .run(`cat > ${quoteForShell(damage.path)}`, await readFile(join(copy, damage.path)));
+      await this.#machines.get(host)!.run(`cat > ${quoted(damage.path)}`, await readFile(join(copy, damage.path)));
       return damage;
     });
   }
@@ -145,10 +144,10 @@ async function pack(folder: string, ...flags: readonly string[]): Promise<Buffer
 
 /** Bind-mounts a folder within the session only. Any folders created for the mount point are removed at the end. */
 function mountScript(source: string, target: string): string {
-  const steps = [`mount --bind ${quoteForShell(source, target)}`];
+  const steps = [`mount --bind ${quoted(source, target)}`];
   for (let path = target; path !== '/'; path = dirname(path))
     steps.unshift(
-      `[ -d ${quoteForShell(path)} ] || { mkdir -m 755 ${quoteForShell(path)}; on_cleanup ${quoteForShell(`rmdir ${quoteForShell(path)}`)}; }`,
+      `[ -d ${quoted(path)} ] || { mkdir -m 755 ${quoted(path)}; on_cleanup ${quoted(`rmdir ${quoted(path)}`)}; }`,
     );
   return steps.join('\n');
 }

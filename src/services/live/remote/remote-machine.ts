@@ -2,8 +2,9 @@ import { spawn } from 'node:child_process';
 import { EventEmitter } from 'node:events';
 import { buffer } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { quoted } from '../../../support/shell-words.ts';
 import type { MachineSettings } from '../../definition/tests/test-definition.ts';
-import { onEachLine, quoteForShell } from '../../support/processes.ts';
+import { onEachLine } from '../../support/processes.ts';
 import type { Helper, LiveMachine, ServerProcess, SpawnRequest } from '../driver/machine.ts';
 import { AgentConnection } from './connection.ts';
 
@@ -90,7 +91,7 @@ export class RemoteMachine implements LiveMachine {
 
   /** Like `control`, but uses a separate connection. For scripts that are slow or transfer files. */
   async run(script: string, input: Buffer = Buffer.alloc(0)): Promise<Buffer> {
-    const connection = this.#connect(['run'], `set -e; cd ${quoteForShell(this.#disk)}; ${script}`);
+    const connection = this.#connect(['run'], `set -e; cd ${quoted(this.#disk)}; ${script}`);
     await connection.ready.catch(({ message }: Error) => Promise.reject(this.#lose(message)));
     connection.child.stdin.end(input);
     const output = await buffer(connection.stdout);
@@ -101,7 +102,7 @@ export class RemoteMachine implements LiveMachine {
   spawn({ argv, env, cwd }: SpawnRequest): ServerProcess {
     const file = `${this.#disk}/server${++this.#serverCount}`;
     const variables = Object.entries(env).flatMap(([name, value]) => (value === undefined ? [] : `${name}=${value}`));
-    const script = `cd ${quoteForShell(cwd)} && exec env ${quoteForShell(...variables, ...argv)}`;
+    const script = `cd ${quoted(cwd)} && exec env ${quoted(...variables, ...argv)}`;
     const connection = this.#connect(['supervise', file, this.name], script);
     const { child, stdout, ready, closed } = connection;
     this.#serversStarted = Promise.all([
@@ -126,7 +127,7 @@ export class RemoteMachine implements LiveMachine {
   }
 
   startHelper(argv: readonly string[]): Helper {
-    return this.#connect(['run'], `exec ${quoteForShell(...argv)}`);
+    return this.#connect(['run'], `exec ${quoted(...argv)}`);
   }
 
   async signal(signals: readonly NodeJS.Signals[]): Promise<void> {
@@ -153,7 +154,7 @@ export class RemoteMachine implements LiveMachine {
     const closed = connection.closed.then(() => true);
     for (let isClosed = false; !isClosed && this.#loss === undefined;) {
       isClosed = await Promise.race([closed, sleep(POLL_MILLIS, false)]);
-      const code = await this.control(`cat ${quoteForShell(file)}.code`).catch(() => '');
+      const code = await this.control(`cat ${quoted(file)}.code`).catch(() => '');
       if (code !== '') return Number(code);
     }
     // Reporting the lost connection closes the history, so the exit code below isn't recorded as a server crash.

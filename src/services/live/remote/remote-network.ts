@@ -1,11 +1,11 @@
 import { CLIENTS } from '../../../nemesis/partition-shapes.ts';
+import { quoted } from '../../../support/shell-words.ts';
 import { OWN_PORTS, type ProcessCommand } from '../../definition/nodes/live-role.ts';
 import { roleOf, type Test } from '../../definition/tests/test.ts';
 import type { RunningHost } from '../driver/host.ts';
 import { amountFor, dropRules, type LiveDisturbance, type LiveNetwork, replaceTable } from '../driver/network.ts';
 import type { SocketEndpoint } from '../driver/sockets.ts';
 import { resolveNames } from '../proxies/redirect.ts';
-import { quoteForShell } from '../../support/processes.ts';
 import type { RemoteMachine } from './remote-machine.ts';
 
 /** The handle of our qdisc. `tc` won't add it to an interface that already has a custom qdisc. */
@@ -132,7 +132,7 @@ export class RemoteNetwork implements LiveNetwork {
       const micros = peer === CLIENTS ? 2 * oneWay : oneWay;
       if (micros > 0) output.push(`${outgoing} meta priority set ${await delayClass(site, micros)}`);
     }
-    await site.machine.control(`echo ${quoteForShell(replaceTable({ input, output }))} | nft -f -`);
+    await site.machine.control(`echo ${quoted(replaceTable({ input, output }))} | nft -f -`);
   }
 
   /**
@@ -173,7 +173,7 @@ async function join(machine: RemoteMachine, all: readonly RemoteMachine[]): Prom
   const names = all.map(({ name, address }) => `${address} ${name}`).join('\n');
   // Debian maps a machine's own name to a loopback address, which would hide our entry from some resolvers.
   await machine.control(`
-    { echo ${quoteForShell(names)}; sed '/^127\\.0\\.1\\.1/d' /etc/hosts; } > hosts
+    { echo ${quoted(names)}; sed '/^127\\.0\\.1\\.1/d' /etc/hosts; } > hosts
     chmod 644 hosts
     mount --bind hosts /etc/hosts`);
   const routes = await machine.control(all.map(({ address }) => `ip route get ${address}`).join('\n'));

@@ -2,6 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { basename, extname } from 'node:path';
 import { findProgram } from '../../../support/find-program.ts';
 import { isExecutable } from '../../../support/probe-file.ts';
+import { shellWord } from '../../../support/shell-words.ts';
 import { ProgramFailure, type ProgramSpec } from '../../hosts/engine.ts';
 import { isTypeScript } from '../../support/modules/project.ts';
 import { nodeArgv } from '../../support/processes.ts';
@@ -73,6 +74,6 @@ export function resolveCommand({ path, args }: ProgramSpec, content: Buffer): Pr
     throw new ProgramFailure(
       `${path} is a text file without an interpreter. Add a first line such as "#!/bin/sh" or "#!/usr/bin/env python3".`,
     );
-  if (!isExecutable(path)) throw new ProgramFailure(`${path} is not executable. Run: chmod +x ${path}`);
+  if (!isExecutable(path)) throw new ProgramFailure(`${path} is not executable. Run: chmod +x ${shellWord(path)}`);
   return { path, args };
 }

@@ -1,6 +1,7 @@
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import { gunzipSync } from 'node:zlib';
+import { shellWord } from '../../../support/shell-words.ts';
 import { ServiceError } from '../../definition/tests/service-error.ts';
 import { hashOf } from '../../support/disk-cache.ts';
 
@@ -85,7 +86,7 @@ function decompress(path: string): Buffer {
 }
 
 function refuseArchive(path: string): never {
-  const command = `pg_restore --file dump.sql ${relative(process.cwd(), path)}`;
+  const command = `pg_restore --file dump.sql ${shellWord(relative(process.cwd(), path))}`;
   throw errorIn(path, undefined, `this is a pg_dump archive; convert it to SQL with: ${command}`);
 }
 

@@ -95,7 +95,7 @@ test('an account list that contradicts the transfers or the opening balances is 
 });
 
 test.each([
-  ['[:a :b :c]', [], 0, '--accounts ["a","b","c"], from jepsen.log'],
+  ['[:a :b :c]', [], 0, `--accounts '["a","b","c"]', from jepsen.log`],
   ['[:a :b]', [], 1, 'an account that the bank does not have'],
   ['\n ("a"\n  "b")', ['--total', '100'], 1, 'an account that the bank does not have'],
   ['#{:a :b}', ['--accounts', '["a","b","c"]'], 0, '--total 100, from jepsen.log'],

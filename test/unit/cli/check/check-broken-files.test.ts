@@ -75,7 +75,7 @@ describe('an invalid file exits with 254 and reports the location', () => {
       'type.edn',
       '{:process 0 :type :over :f :read}',
       'register',
-      'line 1, field "type": "over" is not a type; expected invoke, ok, fail or info. To translate it, use --rename over=…',
+      'line 1, field "type": "over" is not a type; expected invoke, ok, fail or info. To translate it, use --rename over=NAME',
     ],
     [
       'history.txt',
