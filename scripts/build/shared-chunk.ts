@@ -5,5 +5,5 @@ import '../../src/actions/guard-exit-code.ts';
 import '../../src/cli/bind-command.ts';
 import '../../src/cli/commands/check.ts';
 import '../../src/cli/run-cli.ts';
-import '../../src/history/json/read-jsonl.ts';
+import '../../src/history/formats/read-jsonl.ts';
 import '../../src/support/source-positions.ts';

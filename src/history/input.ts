@@ -3,7 +3,7 @@ import { quotedFlag } from '../support/shell-words.ts';
 import { assume, type ReaderAssumption } from './assumption.ts';
 import { concat, copyOf, utf8Of } from './bytes.ts';
 import { isPlainObject } from './canonical.ts';
-import { type AssumedTimeUnit, inferTimeUnit, type TimeUnit } from './clock.ts';
+import { type AssumedTimeUnit, inferTimeUnit, type TimeUnit } from './mapping/clock.ts';
 import {
   type Conversion,
   ForeignRecords,
@@ -11,18 +11,18 @@ import {
   mayBeForeign,
   type Stamps,
   timesOf,
-} from './foreign-records.ts';
-import { detectFormat, type Format, locating, type RecordReader, type RecordSink } from './format.ts';
+} from './mapping/foreign-records.ts';
+import { detectFormat, type Format, locating, type RecordReader, type RecordSink } from './formats/format.ts';
 import { HistoryError, show } from './history-error.ts';
 import { History, Processes } from './history.ts';
 import { Intake, SORT_HINT } from './intake.ts';
-import { inUtf8 } from './lines.ts';
+import { inUtf8 } from './formats/lines.ts';
 import type { Operation } from './operation.generated.ts';
 import { OutcomeLog } from './outcome-log.ts';
-import { type LineFormat, OperationReader, type UsualLines } from './rows.ts';
+import { type LineFormat, OperationReader, type UsualLines } from './formats/rows.ts';
 import { countOf } from './text/plain-text.ts';
 import { inTimeOrder } from './time-order.ts';
-import type { FixableGuess } from './unread-fields.ts';
+import type { FixableGuess } from './proposals/unread-fields.ts';
 
 export interface ReadOptions extends Conversion {
   /** Default: detected from the content. */
@@ -57,19 +57,19 @@ export interface ReadOptions extends Conversion {
 
 /** Readers are loaded on demand, since loading all of them takes longer than reading most files. */
 const readers: Readonly<Record<Format, () => Promise<RecordReader>>> = {
-  jsonl: async () => (await import('./json/read-jsonl.ts')).readJsonl,
-  json: async () => (await import('./json/read-json.ts')).readJsonArray,
-  csv: async () => (await import('./table/read-table.ts')).readTable,
-  logfmt: async () => (await import('./read-logfmt.ts')).readLogfmt,
-  edn: async () => (await import('./edn/read-edn.ts')).readEdn,
-  'jepsen-text': async () => (await import('./jepsen/read-jepsen.ts')).readJepsenText,
-  'jepsen-log': async () => (await import('./jepsen/read-jepsen.ts')).readJepsenLog,
-  'jepsen-store': async () => (await import('./jepsen/read-store.ts')).readJepsenStore,
-  plume: async () => (await import('./plume.ts')).readPlume,
-  awdit: async () => (await import('./sessions.ts')).readAwdit,
-  dbcop: async () => (await import('./sessions.ts')).readDbcop,
-  'dbcop-text': async () => (await import('./sessions.ts')).readDbcopText,
-  'dbcop-binary': async () => (await import('./sessions.ts')).readDbcopBinary,
+  jsonl: async () => (await import('./formats/read-jsonl.ts')).readJsonl,
+  json: async () => (await import('./formats/read-json.ts')).readJsonArray,
+  csv: async () => (await import('./formats/table/read-table.ts')).readTable,
+  logfmt: async () => (await import('./formats/read-logfmt.ts')).readLogfmt,
+  edn: async () => (await import('./formats/edn/read-edn.ts')).readEdn,
+  'jepsen-text': async () => (await import('./formats/jepsen/read-jepsen.ts')).readJepsenText,
+  'jepsen-log': async () => (await import('./formats/jepsen/read-jepsen.ts')).readJepsenLog,
+  'jepsen-store': async () => (await import('./formats/jepsen/read-store.ts')).readJepsenStore,
+  plume: async () => (await import('./formats/plume.ts')).readPlume,
+  awdit: async () => (await import('./formats/sessions.ts')).readAwdit,
+  dbcop: async () => (await import('./formats/sessions.ts')).readDbcop,
+  'dbcop-text': async () => (await import('./formats/sessions.ts')).readDbcopText,
+  'dbcop-binary': async () => (await import('./formats/sessions.ts')).readDbcopBinary,
 };
 
 export interface OpenedSource {
@@ -250,9 +250,9 @@ function assumeTimeUnit(sample: readonly unknown[], { names, onAssumedTimeUnit }
 async function lineFormat(format: Format, head: Uint8Array): Promise<LineFormat | undefined> {
   // The fast reader takes no messages before the first record.
   if (format === 'jsonl' && !/^\s*(?:\{|$)/.test(utf8Of(head.subarray(0, SAMPLE_CHUNK_BYTES)))) return undefined;
-  if (format === 'jsonl') return (await import('./json/read-jsonl.ts')).jsonLines;
+  if (format === 'jsonl') return (await import('./formats/read-jsonl.ts')).jsonLines;
   if (format !== 'edn') return undefined;
-  const { isOneMapPerLine, ednLines } = await import('./edn/read-edn.ts');
+  const { isOneMapPerLine, ednLines } = await import('./formats/edn/read-edn.ts');
   return isOneMapPerLine(head) ? ednLines : undefined;
 }
 

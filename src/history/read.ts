@@ -8,7 +8,7 @@ import { type Input, inputOf, type OperationVisitor, type ReadOptions, readInput
 import { Intake } from './intake.ts';
 import type { Operation } from './operation.generated.ts';
 import { OutcomeLog } from './outcome-log.ts';
-import { type LineFormat, LineSkipper, RowReader } from './rows.ts';
+import { type LineFormat, LineSkipper, RowReader } from './formats/rows.ts';
 import { locateInReport } from './run-folder.ts';
 import { openSource, type Source, sourceName } from './source.ts';
 

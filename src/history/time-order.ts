@@ -1,6 +1,6 @@
 // Puts events in the order of their times.
 import { compareCanonically } from './canonical.ts';
-import type { Instant } from './clock.ts';
+import type { Instant } from './mapping/clock.ts';
 import { History } from './history.ts';
 import { Intake } from './intake.ts';
 import { mayBeNote } from './notes.ts';

@@ -3,7 +3,7 @@ import { rename, rm } from 'node:fs/promises';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { createGzip } from 'node:zlib';
-import { formatEdnHistory } from './edn/format-edn.ts';
+import { formatEdnHistory } from './formats/edn/format-edn.ts';
 import type { History } from './history.ts';
 import { WriteError } from '../support/write-atomically.ts';
 import { locate } from './history-error.ts';

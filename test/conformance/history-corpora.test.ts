@@ -4,7 +4,7 @@ import { Readable } from 'node:stream';
 import { gunzipSync } from 'node:zlib';
 import { describe, expect, test, type TestContext } from 'vitest';
 import { columnsOf } from '../../src/history/columns.ts';
-import { detectFormat, type Format } from '../../src/history/format.ts';
+import { detectFormat, type Format } from '../../src/history/formats/format.ts';
 import type { History } from '../../src/history/history.ts';
 import { readColumns, readHistory } from '../../src/history/read.ts';
 import { findCorpus } from '../helpers/corpora.ts';

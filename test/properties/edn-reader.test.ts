@@ -1,7 +1,7 @@
 import { parseEDNString } from 'edn-data';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { readEdn } from '../../src/history/edn/read-edn.ts';
+import { readEdn } from '../../src/history/formats/edn/read-edn.ts';
 import { streamText } from '../helpers/text-stream.ts';
 import { scaled } from '../helpers/scale.ts';
 

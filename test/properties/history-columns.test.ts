@@ -4,8 +4,8 @@ import { type Columns, ColumnsBuilder, columnsOf } from '../../src/history/colum
 import type { History } from '../../src/history/history.ts';
 import { Intake } from '../../src/history/intake.ts';
 import { formatOperation } from '../../src/history/json/exact-json.ts';
-import { parseLine } from '../../src/history/json/read-jsonl.ts';
-import { formatEdnHistory } from '../../src/history/edn/format-edn.ts';
+import { parseLine } from '../../src/history/formats/read-jsonl.ts';
+import { formatEdnHistory } from '../../src/history/formats/edn/format-edn.ts';
 import { readColumns, readHistory } from '../../src/history/read.ts';
 import { anyHistory } from '../helpers/arbitrary-history.ts';
 import { errorOf, rejectionOf } from '../helpers/error-of.ts';

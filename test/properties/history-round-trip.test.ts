@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import * as fc from 'fast-check';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { formatEdnHistory } from '../../src/history/edn/format-edn.ts';
+import { formatEdnHistory } from '../../src/history/formats/edn/format-edn.ts';
 import type { History } from '../../src/history/history.ts';
 import { formatOperation } from '../../src/history/json/exact-json.ts';
 import { readHistory } from '../../src/history/read.ts';

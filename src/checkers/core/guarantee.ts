@@ -1,6 +1,6 @@
 import type { Columns } from '../../history/columns.ts';
 import type { OperationClass } from '../../history/declarations.ts';
-import type { Conversion } from '../../history/foreign-records.ts';
+import type { Conversion } from '../../history/mapping/foreign-records.ts';
 import type { History, Invocation } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.generated.ts';
 import type { Sentence } from '../../history/text/sentence.ts';

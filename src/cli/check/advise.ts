@@ -2,19 +2,19 @@
 import { type CheckJob, resultOfCheck, underGuesses } from '../../actions/check/check.ts';
 import { checkGuarantees } from '../../checkers/core/claims/check-claim.ts';
 import { isPlainObject } from '../../history/canonical.ts';
-import { fieldNamesOf } from '../../history/foreign-records.ts';
+import { fieldNamesOf } from '../../history/mapping/foreign-records.ts';
 import { History } from '../../history/history.ts';
 import { type Fix, HistoryError, show } from '../../history/history-error.ts';
 import { firstRecords, FREE_FORMATS, inputOf, type OpenedSource, visitOperations } from '../../history/input.ts';
 import type { Operation } from '../../history/operation.generated.ts';
 import { flagOf } from '../../history/text/plain-text.ts';
 import type { Fields } from '../../history/text/values.ts';
-import type { FixableGuess } from '../../history/unread-fields.ts';
-import { detectFormat } from '../../history/format.ts';
+import type { FixableGuess } from '../../history/proposals/unread-fields.ts';
+import { detectFormat } from '../../history/formats/format.ts';
 import { UsageError } from '../../support/errors.ts';
 import { quotedFlag, shellWord } from '../../support/shell-words.ts';
 import type { CheckOptions } from './check-options.ts';
-import { suggestNames } from './suggest-names.ts';
+import { suggestNames } from '../../history/proposals/suggest-names.ts';
 
 const ROWS_SHOWN = 3;
 

@@ -1,9 +1,9 @@
-import { TIME_UNITS } from '../../history/clock.ts';
+import { TIME_UNITS } from '../../history/mapping/clock.ts';
 import { DATE_ORDERS } from '../../history/dates.ts';
-import { DURATION_FIELDS } from '../../history/durations.ts';
-import { FORMATS } from '../../history/format.ts';
+import { DURATION_FIELDS } from '../../history/mapping/durations.ts';
+import { FORMATS } from '../../history/formats/format.ts';
 import type { ReadOptions } from '../../history/input.ts';
-import { EXPECTED, FIELDS, IN_VALUE } from '../../history/rename-fields.ts';
+import { EXPECTED, FIELDS, IN_VALUE } from '../../history/mapping/rename-fields.ts';
 import { flagOf } from '../../history/text/plain-text.ts';
 import { UsageError } from '../../support/errors.ts';
 import { parseName } from '../../support/unknown-name-error.ts';

@@ -3,7 +3,7 @@ import { basename, dirname, join } from 'node:path';
 import { isAccountName } from '../../checkers/bank/bank-history.ts';
 import type { Catalog } from '../../definition/catalog.ts';
 import { utf8Of } from '../../history/bytes.ts';
-import { ednParserOf } from '../../history/edn/edn-parser.ts';
+import { ednParserOf } from '../../history/formats/edn/edn-parser.ts';
 import type { Invocation } from '../../history/history.ts';
 import { HistoryError } from '../../history/history-error.ts';
 import { stringifyJson } from '../../history/json/exact-json.ts';

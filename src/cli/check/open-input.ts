@@ -1,7 +1,7 @@
 import { fstatSync } from 'node:fs';
 import { LiveInput } from '../../actions/check/live-input.ts';
 import type { ProgressStatus } from '../../actions/check/still-working.ts';
-import { followFile } from '../../history/follow-file.ts';
+import { followFile } from '../../history/formats/follow-file.ts';
 import { STANDARD_INPUT } from '../../history/source.ts';
 import { UsageError } from '../../support/errors.ts';
 import { isRunning } from '../../support/is-running.ts';

@@ -6,7 +6,7 @@ import type { ProgressGuarantee } from '../../checkers/progress/check-progress.t
 import type { ProgressOptions } from '../../checkers/progress/fault-windows.ts';
 import { progressOf } from '../../checkers/progress/measure-progress.ts';
 import { assume, type ReaderAssumption } from '../../history/assumption.ts';
-import type { AssumedTimeUnit, TimeUnit } from '../../history/clock.ts';
+import type { AssumedTimeUnit, TimeUnit } from '../../history/mapping/clock.ts';
 import { HistoryError } from '../../history/history-error.ts';
 import { SAMPLE_RECORDS } from '../../history/input.ts';
 import { OutcomeLog } from '../../history/outcome-log.ts';

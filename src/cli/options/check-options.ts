@@ -1,6 +1,6 @@
 // The flags that only `capcheck check` has.
-import { TIME_UNITS } from '../../history/clock.ts';
-import { FORMATS } from '../../history/format.ts';
+import { TIME_UNITS } from '../../history/mapping/clock.ts';
+import { FORMATS } from '../../history/formats/format.ts';
 import { MICROS_PER_MILLI } from '../../support/units.ts';
 import type { WorkloadOptions } from '../../workloads/catalogue/catalogue.ts';
 import { parseCount, parseDuration, parseJsonFlag } from './arguments.ts';

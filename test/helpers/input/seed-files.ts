@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
-import { formatEdnHistory } from '../../../src/history/edn/format-edn.ts';
+import { formatEdnHistory } from '../../../src/history/formats/edn/format-edn.ts';
 import { HistoryError } from '../../../src/history/history-error.ts';
 import { History } from '../../../src/history/history.ts';
 import { formatOperation } from '../../../src/history/json/exact-json.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { detectFormat } from '../../../src/history/format.ts';
+import { detectFormat } from '../../../src/history/formats/format.ts';
 import { errorOf } from '../../helpers/error-of.ts';
 
 test.each([

@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { EdnParser } from '../../../src/history/edn/edn-parser.ts';
+import { EdnParser } from '../../../src/history/formats/edn/edn-parser.ts';
 import { readOperations } from '../../../src/history/read.ts';
 import { streamText } from '../../helpers/text-stream.ts';
 

@@ -1,6 +1,6 @@
 import { Readable } from 'node:stream';
 import { expect, test } from 'vitest';
-import { readPlume } from '../../../src/history/plume.ts';
+import { readPlume } from '../../../src/history/formats/plume.ts';
 
 /** Each transaction as "line: session outcome steps". */
 async function read(...chunks: string[]): Promise<string[]> {

@@ -1,6 +1,6 @@
 import { Readable } from 'node:stream';
 import { describe, expect, test } from 'vitest';
-import { forEachLine, lineBlocks } from '../../../src/history/lines.ts';
+import { forEachLine, lineBlocks } from '../../../src/history/formats/lines.ts';
 import { rejectionOf } from '../../helpers/error-of.ts';
 import { streamBytes, streamText } from '../../helpers/text-stream.ts';
 

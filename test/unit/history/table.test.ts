@@ -1,8 +1,8 @@
 import { Readable } from 'node:stream';
 import { describe, expect, test } from 'vitest';
-import { detectFormat } from '../../../src/history/format.ts';
+import { detectFormat } from '../../../src/history/formats/format.ts';
 import { readHistory } from '../../../src/history/read.ts';
-import { readTable } from '../../../src/history/table/read-table.ts';
+import { readTable } from '../../../src/history/formats/table/read-table.ts';
 
 const lines = (...rows: readonly string[]) => rows.map((row) => `${row}\n`).join('');
 

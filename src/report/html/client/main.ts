@@ -1,4 +1,4 @@
-import { formatEdnHistory } from '../../../history/edn/format-edn.ts';
+import { formatEdnHistory } from '../../../history/formats/edn/format-edn.ts';
 import type { History } from '../../../history/history.ts';
 import { formatOperation, parseJson } from '../../../history/json/exact-json.ts';
 import { caseText, chromeTrace, shivizLog } from '../exports.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { CLOSING, EdnParser, EdnText, END_OF_TEXT } from '../../../../src/history/edn/edn-parser.ts';
+import { CLOSING, EdnParser, EdnText, END_OF_TEXT } from '../../../../src/history/formats/edn/edn-parser.ts';
 import { errorOf } from '../../../helpers/error-of.ts';
 
 function parseAll(text: string): unknown[] {

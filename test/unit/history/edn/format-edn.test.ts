@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { formatEdnHistory } from '../../../../src/history/edn/format-edn.ts';
+import { formatEdnHistory } from '../../../../src/history/formats/edn/format-edn.ts';
 import { History } from '../../../../src/history/history.ts';
 import type { Operation } from '../../../../src/history/operation.generated.ts';
 import { errorOf } from '../../../helpers/error-of.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { readEdn } from '../../../../src/history/edn/read-edn.ts';
+import { readEdn } from '../../../../src/history/formats/edn/read-edn.ts';
 import { rejectionOf } from '../../../helpers/error-of.ts';
 import { streamBytes, streamText } from '../../../helpers/text-stream.ts';
 

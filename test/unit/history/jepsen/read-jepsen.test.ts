@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import type { RecordReader } from '../../../../src/history/format.ts';
-import { readJepsenLog, readJepsenText } from '../../../../src/history/jepsen/read-jepsen.ts';
+import type { RecordReader } from '../../../../src/history/formats/format.ts';
+import { readJepsenLog, readJepsenText } from '../../../../src/history/formats/jepsen/read-jepsen.ts';
 import { rejectionOf } from '../../../helpers/error-of.ts';
 import { streamText } from '../../../helpers/text-stream.ts';
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { JsonLineScanner } from '../../../../src/history/json/read-jsonl.ts';
-import { NO_MATCH } from '../../../../src/history/line-scanner.ts';
+import { JsonLineScanner } from '../../../../src/history/formats/read-jsonl.ts';
+import { NO_MATCH } from '../../../../src/history/formats/line-scanner.ts';
 
 const usual = '{"index":3,"time":14,"process":-2,"type":"fail","f":"cas","value":[1,"x"]}';
 

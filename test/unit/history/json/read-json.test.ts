@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { readJsonArray } from '../../../../src/history/json/read-json.ts';
+import { readJsonArray } from '../../../../src/history/formats/read-json.ts';
 import { rejectionOf } from '../../../helpers/error-of.ts';
 import { streamBytes, streamText } from '../../../helpers/text-stream.ts';
 

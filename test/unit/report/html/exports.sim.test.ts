@@ -1,7 +1,7 @@
 import { parseEDNString } from 'edn-data';
 import { fileURLToPath } from 'node:url';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { formatEdnHistory } from '../../../../src/history/edn/format-edn.ts';
+import { formatEdnHistory } from '../../../../src/history/formats/edn/format-edn.ts';
 import { type CaseView, caseViewOf } from '../../../../src/report/html/case/case-view.ts';
 import { chromeTrace, shivizLog } from '../../../../src/report/html/exports.ts';
 import { readCase, simulatePlan, systemNamed } from '../../../helpers/bundled.ts';

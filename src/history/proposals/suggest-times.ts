@@ -1,0 +1,162 @@
+// Finds the columns that say when a call ran, and who made it.
+import { isDate } from './cell-roles.ts';
+import { inferTimeUnit, TimeParser } from '../mapping/clock.ts';
+import {
+  DURATION_FIELDS,
+  DURATION_UNITS,
+  DurationField,
+  type Span,
+  statedDuration,
+  takeTurns,
+  unitInName,
+} from '../mapping/durations.ts';
+import { HistoryError } from '../history-error.ts';
+import type { Fields } from '../text/values.ts';
+import { isCircumstance, usualField } from './usual-names.ts';
+import type { RoleProposal } from './proposal.ts';
+
+const TIMES = ['call', 'return', 'time'];
+
+/** Seconds since 1970 are larger, and so are the other units. */
+const MIN_EPOCH = 1e9;
+
+/** Fewer rows may be in order by chance. */
+const MIN_ROWS_FOR_ORDER = 8;
+
+export function proposeTimes(proposal: RoleProposal, hasInvocations: boolean): void {
+  const named = (name: string): string | undefined => TIMES.find((field) => field === usualField(name));
+  const isTime = (name: string): boolean => {
+    const cells = proposal.cells(name);
+    if (cells.length === 0 || usualField(name) === 'duration') return false;
+    const isNumeric = cells.every((cell) => /^-?\d/.test(String(cell)) && Number.isFinite(Number(cell)));
+    const isEpoch = !isCircumstance(name) || unitInName(name) !== undefined;
+    return (
+      cells.some(isDate) || (isNumeric && (named(name) !== undefined || (isEpoch && Number(cells[0]) > MIN_EPOCH)))
+    );
+  };
+  const open = proposal.names.filter(
+    (name) => proposal.isOpen(name) && (proposal.free.includes(name) || TIMES.includes(name)),
+  );
+  const isAbsolute = (name: string): boolean =>
+    proposal.cells(name).some((cell) => isDate(cell) || Number(cell) > MIN_EPOCH);
+  // Beside a date, a small number is no time of day, even if it is called `time_ms`.
+  const hasAbsolute = proposal.names.some((name) => isTime(name) && isAbsolute(name));
+  const times = open.filter((name) => isTime(name) && (isAbsolute(name) || !hasAbsolute));
+  if (hasInvocations)
+    return proposal.choose('time', (name) => name === (times.find((one) => named(one) === 'time') ?? times[0]));
+  if (proposal.nameOf('call') !== undefined && proposal.nameOf('return') !== undefined) return;
+
+  // A clock may count from any point, so two numbers that rise together are times too.
+  const rising = open.filter(
+    (name) => !times.includes(name) && !isCircumstance(name) && isRising(proposal.cells(name)),
+  );
+  const given = TIMES.flatMap((field) => proposal.nameOf(field) ?? []).filter((name) => !proposal.isOpen(name));
+  const candidates = [...given, ...times, ...(times.length + given.length === 0 ? rising : [])];
+  const [pair] = candidates
+    .flatMap((start) =>
+      candidates.flatMap((end) => (start !== end && precedes(proposal, start, end) ? [{ start, end }] : [])),
+    )
+    .map((one) => ({ ...one, score: Number(named(one.start) === 'call') + Number(named(one.end) === 'return') }))
+    .sort((a, b) => b.score - a.score);
+  if (pair !== undefined) {
+    if (proposal.isOpen(pair.start)) proposal.map.set(pair.start, 'call');
+    if (proposal.isOpen(pair.end)) proposal.map.set(pair.end, 'return');
+    return;
+  }
+
+  const hasDuration = DURATION_FIELDS.some((field) => !proposal.isOpen(proposal.nameOf(field) ?? ''));
+  const duration = proposal.free.find((name) => {
+    const cells = proposal.cells(name);
+    if (cells.length === 0 || times.includes(name)) return false;
+    const isNamed =
+      usualField(name) === 'duration' || (unitInName(name) !== undefined && !/ttl|timeout|lease/i.test(name));
+    return cells.every((cell) => statedDuration(cell) !== undefined || (isNamed && Number(cell) >= 0));
+  });
+  const [time] = times;
+  if (given.length === 0 && time !== undefined)
+    proposal.map.set(time, duration === undefined && !hasDuration ? 'time' : (named(time) ?? 'time'));
+  if (duration !== undefined && !hasDuration && (given[0] ?? time) !== undefined)
+    proposal.map.set(duration, 'duration');
+}
+
+/** Numbers that mostly differ, and mostly rise. */
+export function isRising(cells: readonly unknown[]): boolean {
+  if (cells.length < MIN_ROWS_FOR_ORDER || !cells.every((cell) => typeof cell === 'number')) return false;
+  const differ = 2 * new Set(cells).size > cells.length;
+  return differ && cells.filter((cell, i) => i > 0 && cell >= cells[i - 1]!).length > 0.7 * cells.length;
+}
+
+/** The nanoseconds in each row's cell; undefined if it has no time. */
+function instantsIn(proposal: RoleProposal, name: string, unitFrom = name): readonly (bigint | undefined)[] {
+  const parser = new TimeParser(inferTimeUnit(proposal.cells(unitFrom))?.unit ?? 'ns', 'dmy');
+  return proposal.rows.map((row) =>
+    orNothing(() => (row[name] === -1 ? undefined : BigInt(parser.parse(row[name], name)))),
+  );
+}
+
+function orNothing(parse: () => bigint | undefined): bigint | undefined {
+  try {
+    return parse();
+  } catch (error) {
+    if (error instanceof HistoryError) return undefined;
+    throw error;
+  }
+}
+
+function precedes(proposal: RoleProposal, start: string, end: string): boolean {
+  if (isDate(proposal.cells(start)[0]) !== isDate(proposal.cells(end)[0])) return false;
+  if (usualField(start) === 'call' && usualField(end) === 'return') return true;
+  const ends = instantsIn(proposal, end, start);
+  const lengths = instantsIn(proposal, start).flatMap((from, i) =>
+    from === undefined || ends[i] === undefined ? [] : ends[i] - from,
+  );
+  return lengths.every((length) => length >= 0n) && lengths.some((length) => length > 0n);
+}
+
+/** Whether the calls with the same cell in a column follow each other, as those of a client do. */
+export function takesTurns(proposal: RoleProposal, name: string): boolean {
+  const typeOf = proposal.wordsOf('type');
+  if (proposal.rows.some((row) => typeOf(row) === 'invoke')) {
+    const isPending = new Map<unknown, boolean>();
+    return proposal.rows.every((row) => {
+      const [was = false, is] = [isPending.get(row[name]), typeOf(row) === 'invoke'];
+      isPending.set(row[name], is);
+      return was !== is;
+    });
+  }
+  const [call, end, time] = TIMES.map((field) => proposal.nameOf(field));
+  const stamp = call ?? end ?? time;
+  if (stamp === undefined) return false;
+  const stamps = instantsIn(proposal, stamp);
+  const field = DURATION_FIELDS.find((one) => proposal.nameOf(one) !== undefined);
+  const duration = field === undefined ? undefined : new DurationField(proposal.nameOf(field)!, field);
+  const ends = call !== undefined && end !== undefined ? instantsIn(proposal, end, call) : undefined;
+  const spansOf = (isStart: boolean): readonly Span[] =>
+    proposal.rows.flatMap((row: Fields, i) => {
+      const at = stamps[i];
+      if (at === undefined) return [];
+      const nanos = ends ? (ends[i] ?? at) - at : (orNothing(() => duration?.parse(row[duration.name])) ?? 0n);
+      return { process: row[name], from: isStart ? at : at - nanos, to: isStart ? at + nanos : at };
+    });
+  return (stamp !== end && takeTurns(spansOf(true))) || (stamp !== call && takeTurns(spansOf(false)));
+}
+
+/** Proposes the largest unit in which the clients take turns. With longer calls, a check can only find less. */
+export function proposeDurationUnit(proposal: RoleProposal): void {
+  const name = proposal.nameOf('duration');
+  if (name === undefined || proposal.map.get(name) !== 'duration' || unitInName(name) !== undefined) return;
+  if (proposal.cells(name).some((cell) => statedDuration(cell) !== undefined)) return;
+  const process = proposal.nameOf('process');
+  const fitting = DURATION_UNITS.filter((unit) => {
+    proposal.map.set(name, `duration_${unit}`);
+    return process !== undefined && takesTurns(proposal, process);
+  });
+  const [unit = 'ms', ...others] = fitting.length > 0 ? fitting : (['ms', 's', 'us', 'ns'] as const);
+  const readingIn = (one: string) => ({
+    flags: { map: [`${name}=duration_${one}`] },
+    condition: `${name} is in ${one}`,
+  });
+  proposal.map.set(name, `duration_${unit}`);
+  proposal.conditions.push(readingIn(unit).condition);
+  if (fitting.length === 0) proposal.alternatives.push(...others.map(readingIn));
+}
