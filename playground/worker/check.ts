@@ -1,7 +1,6 @@
 import {
   checkedHistory,
   fullClaim,
-  hasGuesses,
   progressFindings,
   resultOfCheck,
   underGuesses,
@@ -11,9 +10,10 @@ import { formatResult } from '../../src/actions/check/findings-text.ts';
 import { RecentEntries } from '../../src/actions/check/recent-entries.ts';
 import { checkGuarantees } from '../../src/checkers/core/claims/check-claim.ts';
 import { labelFindings, labelSource } from '../../src/checkers/core/claims/labels.ts';
-import { adviseOnFile, checkCommand } from '../../src/cli/check/advise.ts';
-import type { CheckOptions } from '../../src/cli/check/check-options.ts';
+import { adviseOnFile } from '../../src/cli/check/advise.ts';
+import { checkCommand, type CheckOptions } from '../../src/cli/check/check-options.ts';
 import { prepareJob } from '../../src/cli/check/prepare-job.ts';
+import { FileReadings } from '../../src/cli/check/readings.ts';
 import type { System } from '../../src/definition/systems/system.ts';
 import { History } from '../../src/history/history.ts';
 import { HistoryError } from '../../src/history/history-error.ts';
@@ -37,9 +37,11 @@ export async function checkFile(
   report: (progress: JobProgress) => void,
 ): Promise<Outcome> {
   const catalog = { systems, defaults: [], variants: new Map(), modules: [] };
-  const prepare = (flags: CheckOptions) => prepareJob(file.name, flags, () => Promise.resolve(catalog));
+  const load = () => Promise.resolve(catalog);
+  const prepare = (flags: CheckOptions) => prepareJob(file.name, flags, load);
   const open = (encoding: string | undefined) => openChunks(chunksOf(file, report), encoding);
-  const check = await prepare(options);
+  const readings = new FileReadings({ open, prepare });
+  const check = await prepareJob(file.name, options, load, { readings: () => Promise.resolve(readings) });
   const entries = new RecentEntries();
   try {
     const input = await inputOf(await open(check.read.encoding), check.read);
@@ -50,13 +52,13 @@ export async function checkFile(
     const history = new History(entries.operations, { approximateTime: true, hasRealTime });
     report({ text: `Checking ${countOf(history.invocations.length, 'operation')}` });
     const checked = [...checkGuarantees(history, check.claim), ...progressFindings(check)];
-    const asRead = underGuesses(check, history, labelFindings(checked, labelSource(history)));
+    const asRead = await underGuesses(check, labelFindings(checked, labelSource(history)));
     const { findings: guarantees, headline } = await explainFindings(asRead, fullClaim(check), entries);
     const result = resultOfCheck(check, guarantees);
     const { verdict } = result;
     report({ text: `Verdict: ${verdict}. Drawing the page` });
     const advice =
-      verdict === 'unknown' && hasGuesses(check) ? await adviseOnFile({ open, prepare }, options, undefined) : [];
+      verdict === 'unknown' && check.doubts().length > 0 ? await adviseOnFile(file.name, readings, options) : [];
     const command = checkCommand(file.name, options);
     return {
       verdict,
@@ -72,7 +74,7 @@ export async function checkFile(
   } catch (error) {
     if (!(error instanceof HistoryError)) throw error;
     const line = entries.lines[error.place.operation ?? -1];
-    const advice = await adviseOnFile({ open, prepare }, options, error);
+    const advice = await adviseOnFile(file.name, readings, options, error);
     const place = { file: file.name, ...(line !== undefined && { line }), ...error.place };
     throw new HistoryError([error.problem, ...advice].join('\n'), place);
   }

@@ -174,7 +174,7 @@ export { boundedStaleness, type StalenessOptions } from '../checkers/staleness/c
 export { type StalenessBound, type VersionOptions, visibility } from '../checkers/staleness/stale-reads.ts';
 export { externalConsistency, type TimestampedNames } from '../checkers/timestamps/external-consistency.ts';
 export { withAssumptions } from '../checkers/core/assumptions.ts';
-export { assume } from '../history/assumption.ts';
+export { publicAssume as assume } from '../checkers/core/public-assume.ts';
 export { type Anomaly, type Assumption, type Verdict, type VerdictKind, verdictOf } from '../checkers/core/verdict.ts';
 export { invariant } from '../services/definition/invariants/invariant.ts';
 export type {

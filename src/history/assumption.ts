@@ -1,9 +1,20 @@
 // What a reader or a checker takes for granted. `withAssumptions` decides what that does to a verdict.
-import type { History } from './history.ts';
+import type { MappingChoice } from './history-error.ts';
 
-/** Follows from what the user has stated: an option, a field of the history, or the choice of a workload. */
+declare const BY_USER: unique symbol;
+
+/** Follows from an option that the user gave. */
 export interface Declared {
   readonly kind: 'declared';
+  /** A clause that fits after "assuming that". */
+  readonly text: string;
+  /** Exists only in the type, so that no object literal is a declaration. */
+  readonly [BY_USER]: true;
+}
+
+/** Follows from the documented meaning of a workload's operations, such as a result that it does not check. */
+export interface Implied {
+  readonly kind: 'implied';
   /** A clause that fits after "assuming that". */
   readonly text: string;
 }
@@ -28,29 +39,16 @@ export interface Unconfirmed {
   readonly advice: string;
 }
 
-/** Builds the history that a file holds if a guess is wrong. Undefined if that can't be known, as for an unread column. */
-export type OtherReading = ((asRead: History) => History) | undefined;
+/** All that a reader takes for granted is a guess. It has no readings if the reader knows of no other. */
+export type ReaderGuess = Guessed<MappingChoice>;
 
-/** What a reader took for granted about a file. */
-export type ReaderAssumption = Declared | Guessed<OtherReading>;
-
-/**
- * Builds the assumptions that `withAssumptions` takes.
- *
- * @example
- * ```ts
- * import { assume, verdictOf, withAssumptions } from 'capcheck';
- *
- * const verdict = withAssumptions(verdictOf([], { deposits: 3 }), [
- *   assume.declared('the account was empty at first'),
- *   assume.guessed('amounts are in cents', 'Record the unit of each amount', 'holds'),
- *   assume.unconfirmed('no read followed the last deposit', 'End the test with a read'),
- * ]);
- * console.log(verdict.verdict); // vacuous
- * ```
- */
 export const assume = {
-  declared: (text: string): Declared => ({ kind: 'declared', text }),
+  /** Nothing unless the user has given the option. */
+  declaredBy<Options>(options: Options, name: keyof Options, ...texts: readonly string[]): readonly Declared[] {
+    const given: unknown = options[name];
+    return given === undefined || given === false ? [] : texts.map((text) => ({ kind: 'declared', text }) as Declared);
+  },
+  implied: (text: string): Implied => ({ kind: 'implied', text }),
   guessed: <const Other>(text: string, advice: string, otherwise: Other): Guessed<Other> => ({
     kind: 'guessed',
     text,

@@ -117,11 +117,15 @@ export class DateOrders {
     const isOneDay = this.#firsts.size === 1 && this.#seconds.size === 1 && this.#years.size === 1;
     if (isOneDay && isWhole) return 'mdy';
     // A recording has more days than months.
-    const dateOrder = this.#firsts.size > this.#seconds.size ? 'dmy' : 'mdy';
+    const orders = this.#firsts.size > this.#seconds.size ? ['dmy', 'mdy'] : ['mdy', 'dmy'];
+    const readings = orders.map((dateOrder) => ({
+      flags: { dateOrder },
+      condition: `the ${dateOrder === 'dmy' ? 'day' : 'month'} comes first`,
+    }));
     throw new HistoryError(
       `${show(this.#example)} may begin with the day or the month; add --date-order dmy or --date-order mdy (\`dateOrder\`)`,
       {},
-      { flags: { dateOrder }, condition: `the ${dateOrder === 'dmy' ? 'day' : 'month'} comes first` },
+      { readings },
     );
   }
 }

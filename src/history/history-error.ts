@@ -6,14 +6,26 @@ export interface HistoryPlace {
   readonly field?: string;
 }
 
-/** Flags with which a file that was refused or doubted may be read. `check` tries them before it suggests them. */
+/** One reading of a file, as the flags that state it. `check` tries them before it suggests them. */
 export interface Fix {
-  readonly flags: Partial<Readonly<Record<'map' | 'rename' | 'ignoreField', readonly string[]>>> &
-    Partial<Readonly<Record<'encoding' | 'dateOrder' | 'timeUnit', string>>> & { readonly sort?: true };
+  readonly flags: {
+    readonly map?: Readonly<Record<string, string>>;
+    readonly rename?: Readonly<Record<string, string>>;
+    readonly ignoreField?: readonly string[];
+  } & Partial<Readonly<Record<'encoding' | 'dateOrder' | 'timeUnit' | 'rows', string>>> &
+    Partial<Readonly<Record<'sort' | 'fileOrder' | 'skipMessages', true>>>;
   /** A clause that fits after "if", for flags that only the user can confirm. */
   readonly condition?: string;
-  /** Other readings that fit as well, as changes to these flags. */
-  readonly alternatives?: readonly Fix[];
+}
+
+/** A question about a file that its mapping leaves open. */
+export interface MappingChoice {
+  /** The likeliest comes first. */
+  readonly readings: readonly Fix[];
+  /** Set if the readings are opposites, so that none may be suggested alone, even if they give the same verdict. */
+  readonly isTie?: boolean;
+  /** The reading that applies without flags, unless that is to ignore the columns. */
+  readonly asRead?: Fix;
 }
 
 /**
@@ -34,9 +46,9 @@ export interface Fix {
 export class HistoryError extends Error {
   readonly place: HistoryPlace;
   readonly problem: string;
-  readonly fix: Fix | undefined;
+  readonly fix: MappingChoice | undefined;
 
-  constructor(problem: string, place: HistoryPlace = {}, fix?: Fix) {
+  constructor(problem: string, place: HistoryPlace = {}, fix?: MappingChoice) {
     super(`${describePlace(place)}${problem}`);
     this.name = 'HistoryError';
     this.problem = problem;

@@ -1,28 +1,22 @@
 // Reads a history from bytes, wherever they come from. `read.ts` adds files and Node's streams.
-import { quotedFlag } from '../support/shell-words.ts';
-import { assume, type ReaderAssumption } from './assumption.ts';
+import { assume, type ReaderGuess } from './assumption.ts';
 import { concat, copyOf, utf8Of } from './bytes.ts';
 import { isPlainObject } from './canonical.ts';
-import { type AssumedTimeUnit, inferTimeUnit, type TimeUnit } from './mapping/clock.ts';
-import {
-  type Conversion,
-  ForeignRecords,
-  isLogMessage,
-  mayBeForeign,
-  type Stamps,
-  timesOf,
-} from './mapping/foreign-records.ts';
 import { detectFormat, type Format, locating, type RecordReader, type RecordSink } from './formats/format.ts';
-import { HistoryError, show } from './history-error.ts';
-import { History, Processes } from './history.ts';
-import { Intake, SORT_HINT } from './intake.ts';
 import { inUtf8 } from './formats/lines.ts';
+import { type LineFormat, OperationReader, type UsualLines } from './formats/rows.ts';
+import { HistoryError } from './history-error.ts';
+import { Processes } from './history.ts';
+import { Intake, SORT_HINT } from './intake.ts';
+import type { TimeUnit } from './mapping/clock.ts';
+import { DURATION_FIELDS, unitInName } from './mapping/durations.ts';
+import { type Conversion, ForeignRecords, isLogMessage, timesOf } from './mapping/foreign-records.ts';
 import type { Operation } from './operation.generated.ts';
 import { OutcomeLog } from './outcome-log.ts';
-import { type LineFormat, OperationReader, type UsualLines } from './formats/rows.ts';
+import { FILE_ORDER, guessAmong, guessesAbout, RecordSample, SORTED } from './proposals/guesses.ts';
+import { mayBeForeign } from './proposals/needs-mapping.ts';
+import { possibleUnits, UNIT_NAMES } from './proposals/time-unit.ts';
 import { countOf } from './text/plain-text.ts';
-import { inTimeOrder } from './time-order.ts';
-import type { FixableGuess } from './proposals/unread-fields.ts';
 
 export interface ReadOptions extends Conversion {
   /** Default: detected from the content. */
@@ -36,17 +30,17 @@ export interface ReadOptions extends Conversion {
    * indices may have gaps. If false, these are errors. Default: true.
    */
   readonly renumber?: boolean;
-  /** Called if the file has numeric times and `timeUnit` is not given. */
-  readonly onAssumedTimeUnit?: (assumed: AssumedTimeUnit) => void;
+  /** Set this if the check compares times with a duration. A unit that the file does not state is then a guess. */
+  readonly measuresTime?: boolean;
   /** Called for each client operation field that only some checks use, such as `final?` or `commitTimestamp`. */
   readonly onOtherField?: (name: string) => void;
   /** Called with a caveat for the verdict if the file looks incomplete: it skips an index, or ends mid-line. */
   readonly onIncomplete?: (assumption: string) => void;
   /**
-   * Called with what the reader took for granted, perhaps once on each pass over the file. Without it, a guess is a
-   * `HistoryError` that names the options that decide it.
+   * Called with what the reader took for granted, perhaps once on each pass over the file. Without it, a guess that
+   * has other readings is a `HistoryError` that names the options that decide it.
    */
-  readonly onAssumption?: (assumption: ReaderAssumption) => void;
+  readonly onAssumption?: (assumption: ReaderGuess) => void;
   /** Called on each pass over the file with an outcome log, which is complete once the pass ends. */
   readonly onOutcomes?: (outcomes: OutcomeLog) => void;
   /** Makes the outcome log detailed enough to find every outage longer than this. */
@@ -134,6 +128,7 @@ export interface Input {
   readonly intake: Intake;
   /** The options of the conversion, with the inferred time unit. */
   readonly conversion: ReadOptions;
+  readonly unitGuess: ReaderGuess | undefined;
   /** The fast byte-level reader, if it can be used: one operation on each line, and no conversion. */
   readonly lines: LineFormat | undefined;
 }
@@ -180,9 +175,9 @@ export async function inputOf({ size, head, chunks, close }: OpenedSource, optio
     const allowsRestart = FREE_FORMATS.includes(format) || options.sorted === false;
     const intake = new Intake({ renumber, independent, onOtherField, onIncomplete, allowsRestart });
     const sample = hasFreeUnit && intake.renumber ? await firstRecords(format, head, options) : [];
-    const timeUnit = options.timeUnit ?? assumeTimeUnit(sample, options);
+    const [timeUnit, unitGuess] = timeUnitOf(sample, format, options);
     const needsConversion =
-      options.names !== undefined ||
+      (options.names ?? options.rows) !== undefined ||
       // The checks of payments look for ignored fields by themselves.
       (options.ignoreFields !== undefined &&
         !sample.some((record) => isPlainObject(record) && record['f'] === 'charge')) ||
@@ -191,7 +186,7 @@ export async function inputOf({ size, head, chunks, close }: OpenedSource, optio
       (renumber && mayBeForeign(sample));
     const lines = needsConversion ? undefined : await lineFormat(format, head);
     const watched = onIncomplete && FORMATS_WITH_OPEN_LINES.includes(format) ? watchEnd(chunks, onIncomplete) : chunks;
-    return { size, head, format, chunks: watched, intake, conversion: { ...options, timeUnit }, lines };
+    return { size, head, format, chunks: watched, intake, conversion: { ...options, timeUnit }, unitGuess, lines };
   } catch (error) {
     await close();
     throw error;
@@ -238,13 +233,35 @@ export async function firstRecords(
   return records;
 }
 
-function assumeTimeUnit(sample: readonly unknown[], { names, onAssumedTimeUnit }: ReadOptions): TimeUnit {
+/** The unit of numeric times, and the guess if neither the mapping nor Jepsen's convention states it. */
+function timeUnitOf(sample: readonly unknown[], format: Format, options: ReadOptions): [TimeUnit, ReaderGuess?] {
+  const { names, timeUnit, measuresTime = false } = options;
+  const fields = [...(names?.fields ?? [])];
+  const [column] = fields.find(([, ours]) => ['time', 'call', 'return'].includes(ours)) ?? [];
+  const stated = timeUnit ?? unitInName(column ?? '');
+  if (stated !== undefined) return [stated];
   // Times that equal the indices mean that the file has no times (see `History.hasTimes`).
   if (sample.every((record) => isPlainObject(record) && 'index' in record && record['time'] === record['index']))
-    return 'ns';
-  const assumed = inferTimeUnit(sample.flatMap((record) => timesOf(record, names)));
-  if (assumed !== undefined) onAssumedTimeUnit?.(assumed);
-  return assumed?.unit ?? 'ns';
+    return ['ns'];
+  const possible = possibleUnits(sample.flatMap((record) => timesOf(record, names)));
+  if (possible === undefined) return ['ns'];
+  const [unit] = possible.units;
+  const isJepsens = possible.isConventional && column === undefined && format !== 'csv' && format !== 'logfmt';
+  const text = `times are in ${UNIT_NAMES[unit]}`;
+  const matters = measuresTime || fields.some(([, ours]) => DURATION_FIELDS.includes(ours));
+  if (!matters && possible.isConventional) return [unit];
+  if (!matters || isJepsens || possible.units.length === 1)
+    return [unit, unrivalled(`${text}; if not, set --time-unit`)];
+  const readings = possible.units.map((one) => ({
+    flags: { timeUnit: one },
+    condition: `times are in ${UNIT_NAMES[one]}`,
+  }));
+  return [unit, guessAmong(text, { readings })];
+}
+
+/** A guess for which we know no other reading. It is printed with the verdict. */
+export function unrivalled(text: string): ReaderGuess {
+  return assume.guessed(text, '', { readings: [] });
 }
 
 async function lineFormat(format: Format, head: Uint8Array): Promise<LineFormat | undefined> {
@@ -269,7 +286,12 @@ export async function readInput(
   const remarks: number[] = [];
   const options = { ...input.conversion, onRemark: (line: number) => void remarks.push(line) };
   const accept = locating((record, line) => take(intake.accept(record), line, records.hasRealTime));
-  const records: ForeignRecords = new ForeignRecords(accept, options);
+  const sample = new RecordSample();
+  const records: ForeignRecords = new ForeignRecords(
+    accept,
+    options,
+    FREE_FORMATS.includes(format) ? sample : undefined,
+  );
   try {
     if (lines === undefined) {
       const read = await readers[format]();
@@ -279,78 +301,57 @@ export async function readInput(
       // Lines that the fast scanner can't read may have any format of time, so convert their times.
       const convert: RecordSink = (record, line) => {
         if (!intake.renumber) accept(record, line);
-        else if (isPlainObject(record) && isLogMessage(record, record, true)) remarks.push(line);
-        else accept(records.withTimeAndType(record, intake.sequence.isTimed), line);
+        else if (isPlainObject(record) && isLogMessage(record, record, true)) {
+          remarks.push(line);
+          sample.addSkipped(record, line);
+        } else accept(records.withTimeAndType(record, intake.sequence.isTimed), line);
       };
       await lines.read(chunks, readerFor(lines), convert, options);
     }
   } catch (error) {
     // An online check ends the reading at its first violation, which may rest on a guess too.
-    if (options.live !== undefined) report(assumptionsOf(input, records, remarks), options);
+    if (options.live !== undefined) report(assumptionsOf(input, records, sample, remarks), options);
     // In the wrong order, the operations of a client overlap.
-    const order = error instanceof HistoryError && error.fix === undefined && guessOrder(input, records);
-    throw order ? new HistoryError(`${error.problem}. ${SORT_HINT}`, error.place, order.fix) : error;
+    if (!(error instanceof HistoryError) || error.fix !== undefined || !isOrderGuessed(input, records)) throw error;
+    throw new HistoryError(`${error.problem}. ${SORT_HINT}`, error.place, { readings: [SORTED] });
   }
-  report(assumptionsOf(input, records, remarks), options);
+  report(assumptionsOf(input, records, sample, remarks), options);
   return { hasRealTime: records.hasRealTime };
 }
 
 /** @throws HistoryError for a guess, if the caller takes no assumptions */
-function report(assumptions: readonly ReaderAssumption[], { onAssumption }: ReadOptions): void {
+function report(assumptions: readonly ReaderGuess[], { onAssumption }: ReadOptions): void {
   for (const assumption of assumptions)
     if (onAssumption !== undefined) onAssumption(assumption);
-    else if (assumption.kind === 'guessed')
+    else if (assumption.otherwise.readings.length > 0)
       throw new HistoryError(`can be read only by guessing that ${assumption.text}. ${assumption.advice}`);
 }
 
 /** What was taken for granted about a file that has been read. */
-function assumptionsOf(input: Input, records: ForeignRecords, remarks: readonly number[]): readonly FixableGuess[] {
-  const { format, conversion } = input;
-  const assumptions: FixableGuess[] = [];
+function assumptionsOf(
+  input: Input,
+  records: ForeignRecords,
+  sample: RecordSample,
+  remarks: readonly number[],
+): readonly ReaderGuess[] {
+  const { format, conversion, unitGuess } = input;
+  const guesses = unitGuess === undefined || records.hasPaymentRows ? [] : [unitGuess];
   if (remarks.length > 0)
-    assumptions.push(
-      assume.declared(`no operation is in ${countOf(remarks.length, 'skipped line')}, from line ${remarks[0]}`),
-    );
-  if (records.charges.count > 0) assumptions.push(assume.declared('each row is a charge that the service has stored'));
-  if (!FREE_FORMATS.includes(format)) return assumptions;
-  const isExport = format === 'csv' || format === 'logfmt' || conversion.names !== undefined;
-  assumptions.push(...records.unread.assumptions(conversion.sorted === false, isExport));
-  if (records.stamps !== undefined) assumptions.push(guessStamps(input, records.stamps));
-  const order = guessOrder(input, records);
-  return order === undefined ? assumptions : [...assumptions, order];
-}
-
-/** Whether the only time of a call is its start or its end is a guess, unless only one of them fits. */
-function guessStamps({ intake, conversion }: Input, { field, otherwise }: Stamps): FixableGuess {
-  const [name = 'time'] = [...conversion.names!.fields!].find(([, ours]) => ours === 'time') ?? [];
-  const text = `the field ${show(name)} gives the ${field === 'call' ? 'start' : 'end'} of each call`;
-  if (otherwise === undefined) return assume.declared(`${text}, since the calls of a client would overlap otherwise`);
-  const [asEnd, asStart] = [`${name}=return`, `${name}=call`];
-  const advice = `If it does, add ${quotedFlag('--map', asEnd)}. If it gives the start, add ${quotedFlag('--map', asStart)}`;
-  const guess = assume.guessed(text, advice, () => {
-    const other = new Intake({ renumber: true, independent: intake.independent });
-    return new History(
-      otherwise().map((record) => other.accept(record)),
-      { approximateTime: true },
-    );
-  });
-  const alternatives = [{ flags: { map: [asStart] }, condition: `${name} is when each call began` }];
-  return { ...guess, fix: { flags: { map: [asEnd] }, condition: `${name} is when each call ended`, alternatives } };
+    guesses.push(unrivalled(`no operation is in ${countOf(remarks.length, 'skipped line')}, from line ${remarks[0]}`));
+  if (!FREE_FORMATS.includes(format)) return guesses;
+  const hasCalls = sample.records.some((record) => 'call' in record);
+  const isExport = format === 'csv' || format === 'logfmt' || conversion.names !== undefined || hasCalls;
+  guesses.push(...guessesAbout(records, sample, conversion, isExport));
+  return isOrderGuessed(input, records) ? [...guesses, FILE_ORDER] : guesses;
 }
 
 /** The order of the file is a guess if its times contradict it. */
-function guessOrder({ format, intake, conversion }: Input, records: ForeignRecords): FixableGuess | undefined {
-  if (!FREE_FORMATS.includes(format) || !records.hasRealTime || conversion.sorted !== undefined) return undefined;
+function isOrderGuessed({ format, intake, conversion }: Input, records: ForeignRecords): boolean {
+  if (!FREE_FORMATS.includes(format) || !records.hasRealTime || conversion.sorted !== undefined) return false;
   const { contradictsTimes, hasIndices } = intake.sequence;
   // In a table, an index may be no more than the number of the row.
   const isIndexed = hasIndices && format !== 'csv';
-  if (isIndexed || (!contradictsTimes && records.early.size === 0)) return undefined;
-  const order = assume.guessed(
-    'the operations happened in the order of the file, against their times',
-    'To go by the times, add --sort (`sorted: true`). To go by the file, add --file-order (`sorted: false`)',
-    (asRead: History) => inTimeOrder(asRead, records.early, conversion.isClientIrrelevant === true),
-  );
-  return { ...order, fix: { flags: { sort: true }, condition: 'all times are from one clock' } };
+  return !isIndexed && (contradictsTimes || records.hasEarlyTimes);
 }
 
 /**

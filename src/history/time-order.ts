@@ -2,7 +2,6 @@
 import { compareCanonically } from './canonical.ts';
 import type { Instant } from './mapping/clock.ts';
 import { History } from './history.ts';
-import { Intake } from './intake.ts';
 import { mayBeNote } from './notes.ts';
 import type { Fields } from './text/values.ts';
 
@@ -17,25 +16,6 @@ export interface TimedEvent {
 
 interface PairedEvent extends TimedEvent {
   readonly invocation: TimedEvent | undefined;
-}
-
-/**
- * The history that sorting its file would have given.
- *
- * @param early by position, the negative times of the entries that precede the first one. They were read as 0.
- */
-export function inTimeOrder(asRead: History, early: ReadonlyMap<number, number>, isClientIrrelevant: boolean): History {
-  const events = asRead.operations.map((entry, i) => ({
-    record: { ...entry },
-    line: 0,
-    at: early.get(i) ?? entry.time,
-  }));
-  const sorted = orderEvents(events, isClientIrrelevant);
-  const intake = new Intake({ renumber: true, independent: false });
-  const start = Math.min(0, Number(sorted[0]!.at));
-  return new History(
-    sorted.map(({ record, at }) => intake.accept({ ...record, index: null, time: Number(at) - start })),
-  );
 }
 
 /**

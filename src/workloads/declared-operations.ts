@@ -69,7 +69,7 @@ export function withDeclaredOperations(workload: Workload, selection: Selection)
     ...guarantee,
     check(all) {
       const { history, assumed } = all.view(select);
-      const verdict = withAssumptions(check(history), assumed.map(assume.declared));
+      const verdict = withAssumptions(check(history), assumed.map(assume.implied));
       return assumesOrder && !history.hasRealTime ? withoutRealTime(verdict, history, check) : verdict;
     },
     ...(checkFile && fs === undefined && { checkFile: (file) => checkFile(validating(file)) }),
@@ -102,6 +102,6 @@ function filterCalls(check: IncrementalCheck, admits: (invoke: Operation) => boo
   const invoke: IncrementalCheck['invoke'] = (call) =>
     admits(call.invoke) ? check.invoke(call) : void excluded.add(call.invoke.f);
   return overriding(check, { invoke }, (verdict) =>
-    withAssumptions(verdict, describeExcluded(excluded).map(assume.declared)),
+    withAssumptions(verdict, describeExcluded(excluded).map(assume.implied)),
   );
 }

@@ -1,13 +1,12 @@
 import { withAssumptions } from '../../checkers/core/assumptions.ts';
-import { checkGuarantees } from '../../checkers/core/claims/check-claim.ts';
 import { verdictOnClaim } from '../../checkers/core/claims/judge.ts';
 import type { Verdict, VerdictKind } from '../../checkers/core/verdict.ts';
 import type { Spec } from '../../checkers/linearizability/spec.ts';
 import type { ProgressGuarantee } from '../../checkers/progress/check-progress.ts';
 import type { Progress } from '../../checkers/progress/measure-progress.ts';
 import type { Claim } from '../../definition/systems/claim.ts';
-import type { OtherReading, ReaderAssumption } from '../../history/assumption.ts';
-import { HistoryError, locate } from '../../history/history-error.ts';
+import type { Declared, ReaderGuess } from '../../history/assumption.ts';
+import { locate } from '../../history/history-error.ts';
 import type { History } from '../../history/history.ts';
 import type { ReadOptions } from '../../history/input.ts';
 import type { OutcomeLog } from '../../history/outcome-log.ts';
@@ -42,7 +41,11 @@ export interface Check {
 export interface CheckJob extends Check {
   readonly file: string;
   /** Lists the assumptions made about the file. Call this only after the file has been read. */
-  readonly assumed: () => readonly ReaderAssumption[];
+  readonly assumed: () => readonly (Declared | ReaderGuess)[];
+  /** The guesses among them that have other readings. */
+  readonly doubts: () => readonly ReaderGuess[];
+  /** The findings under each reading of a guess, which are undefined where the file is refused or can't be read again. */
+  readonly otherFindings: (guess: ReaderGuess) => Promise<readonly (readonly CheckFinding[] | undefined)[] | undefined>;
   /** Call `outcomes` and `progress` only after the file has been read. */
   readonly outcomes: () => OutcomeLog;
   readonly progress: () => Progress;
@@ -66,7 +69,7 @@ export interface FileResult {
   readonly notTested?: readonly string[];
   readonly progress: Progress;
   /** Any inferred options, such as the time unit, and any fields that were not checked. */
-  readonly assumed?: readonly Pick<ReaderAssumption, 'kind' | 'text'>[];
+  readonly assumed?: readonly Pick<Declared | ReaderGuess, 'kind' | 'text'>[];
   /** Present if an online check did not read its input to the end. */
   readonly stopped?: Stop;
 }
@@ -76,46 +79,22 @@ export function fullClaim({ claim, progressGuarantees }: CheckJob): Check['claim
   return { ...claim, guarantees: [...claim.guarantees, ...progressGuarantees] };
 }
 
-/** Whether the findings on a file must pass through `underGuesses`. Call this only after the file has been read. */
-export function hasGuesses(job: CheckJob): boolean {
-  return job.assumed().some(({ kind }) => kind === 'guessed');
-}
-
-/** Whether other flags might decide what these leave unknown. Call this only after the file has been read. */
-export function mayReadOtherwise(job: CheckJob): boolean {
-  return job.assumed().some((one) => one.kind === 'guessed' || 'fix' in one);
-}
-
-/**
- * Checks the other reading of each guess about the file, and leaves the findings standing that are the same under it.
- *
- * @param history the whole history; undefined if only a part was kept, so that no other reading can be checked
- */
-export function underGuesses(
-  job: CheckJob,
-  history: History | undefined,
-  findings: readonly CheckFinding[],
-): readonly CheckFinding[] {
-  const guesses = job.assumed().filter((one) => one.kind === 'guessed');
-  const others = guesses.map(({ otherwise }) => (history && otherwise ? checkOther(job, otherwise, history) : []));
+/** Leaves the findings standing that are the same under every reading of the file. Call this after it has been read. */
+export async function underGuesses(job: CheckJob, findings: readonly CheckFinding[]): Promise<readonly CheckFinding[]> {
+  const guesses = job.doubts();
+  if (guesses.length === 0) return findings;
+  // Each reading of the first guess is completed with those of the others.
+  const readings = (await job.otherFindings(guesses[0]!)) ?? [undefined];
+  const text = guesses.map((guess) => guess.text).join(', and ');
+  const advice = guesses.map((guess) => guess.advice).join('. ');
   return findings.map((finding) => {
-    const assumed = guesses.map((guess, i) => {
-      const other = others[i]!.find(({ name }) => name === finding.name);
-      return { ...guess, otherwise: other?.verdict.verdict ?? 'unknown' };
-    });
-    const verdict = withAssumptions(finding.verdict, assumed);
-    // The result lists the guesses once for the whole file.
-    return verdict.verdict === 'unknown' ? { ...finding, verdict } : finding;
+    const others = readings.map(
+      (other) => other?.find(({ name }) => name === finding.name)?.verdict.verdict ?? 'unknown',
+    );
+    const otherwise = others.find((other) => other !== finding.verdict.verdict);
+    if (otherwise === undefined) return finding;
+    return { ...finding, verdict: withAssumptions(finding.verdict, [{ kind: 'guessed', text, advice, otherwise }]) };
   });
-}
-
-function checkOther(job: CheckJob, reading: NonNullable<OtherReading>, history: History): readonly CheckFinding[] {
-  try {
-    return checkGuarantees(reading(history), fullClaim(job));
-  } catch (error) {
-    if (error instanceof HistoryError) return [];
-    throw error;
-  }
 }
 
 /** Call this only after the file has been read. */

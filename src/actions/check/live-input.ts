@@ -7,6 +7,9 @@ import type { ProgressStatus } from './still-working.ts';
  */
 const PAUSE_MILLIS = 200;
 
+/** An input of up to this size is kept, so that it can be checked under another reading. */
+const MAX_KEPT_BYTES = 8 * 2 ** 20;
+
 const NO_BYTES = Buffer.alloc(0);
 
 /** Thrown through the reader when the input is interrupted. */
@@ -25,6 +28,9 @@ export class LiveInput {
   readonly status: ProgressStatus;
   #open: ((closed: AbortSignal) => AsyncIterable<Buffer>) | undefined;
   #headLines = 0;
+  #size = 0;
+  #hasEnded = false;
+  readonly #kept: Buffer[] = [];
 
   constructor(open: (closed: AbortSignal) => AsyncIterable<Buffer>, hasEnd: boolean, status: ProgressStatus) {
     this.#open = open;
@@ -35,6 +41,13 @@ export class LiveInput {
   /** Whether fewer than `minHeadLines` have arrived. */
   get isHeadIncomplete(): boolean {
     return this.#headLines < this.minHeadLines;
+  }
+
+  /** The complete lines so far. Undefined if they were too many to keep. */
+  get kept(): Buffer | undefined {
+    if (this.#size > MAX_KEPT_BYTES) return undefined;
+    const bytes = Buffer.concat(this.#kept);
+    return this.#hasEnded ? bytes : bytes.subarray(0, bytes.lastIndexOf('\n') + 1);
   }
 
   /** The bytes, as `ReadOptions.live` expects them. Undefined after the first call. */
@@ -62,8 +75,12 @@ export class LiveInput {
           untilPause = Infinity;
           if (!this.isHeadIncomplete) yield NO_BYTES;
           this.onPause();
-        } else if (result.done === true) return;
-        else {
+        } else if (result.done === true) {
+          this.#hasEnded = true;
+          return;
+        } else {
+          this.#size += result.value.length;
+          if (this.#size <= MAX_KEPT_BYTES) this.#kept.push(Buffer.from(result.value));
           untilPause = Math.min(PAUSE_MILLIS, untilPause - (performance.now() - began));
           if (this.isHeadIncomplete) this.#headLines += result.value.toString('latin1').split('\n').length - 1;
           yield result.value;

@@ -188,9 +188,9 @@ export function checkBank(history: History, options: BankOptions = {}): Verdict 
   const share = `${balanced.length} of ${exercised.reads} reads`;
   return withAssumptions(workloadVerdict(requested, refuted, anomalies, exercised), [
     ...(witnesses.length > 0
-      ? [assume.declared(`the total is ${total}, as in ${share} (set it with --total, option \`total\`)`)]
+      ? [assume.implied(`the total is ${total}, as in ${share} (set it with --total, option \`total\`)`)]
       : []),
-    ...(isReplayed && !options.opening ? [assume.declared(openingRead ? OPENING_READ : NO_OPENING)] : []),
+    ...(isReplayed && !options.opening ? [assume.implied(openingRead ? OPENING_READ : NO_OPENING)] : []),
   ]);
 }
 

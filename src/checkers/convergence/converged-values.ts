@@ -286,8 +286,8 @@ function judge(
     ...(findings.has('replaced-value') && !isRegister && !options.allowResurrection ? [HINT_ON_TOMBSTONES] : []),
     ...(findings.has('unwritten-value') && isRegister && options.initial === undefined ? [HINT_ON_INITIAL] : []),
   ];
-  const declared = [...order.assumed, ...assumptionsOf(options, accesses.writes)].map(assume.declared);
-  return withAssumptions(withHints(verdict, hints), [...declared, ...unread]);
+  const implied = [...order.assumed, ...assumptionsOf(options, accesses.writes)].map(assume.implied);
+  return withAssumptions(withHints(verdict, hints), [...implied, ...unread]);
 }
 
 function readsOfFinalPhase(history: History, reads: readonly Access[]) {

@@ -5,7 +5,7 @@ import type { Assumption, Unknown, Verdict, VerdictKind, Violated } from './verd
 /**
  * Adds assumptions to a verdict, and returns what is proven without them.
  *
- * - A declaration changes nothing, and is printed with the verdict.
+ * - A declaration, or what the workload implies, changes nothing, and is printed with the verdict.
  * - A guess makes the verdict `unknown`, unless it is the same under the other reading.
  * - An unconfirmed write turns `holds` into `vacuous`.
  *

@@ -1,4 +1,4 @@
-import type { Declared, Guessed, Unconfirmed } from '../../history/assumption.ts';
+import type { Declared, Guessed, Implied, Unconfirmed } from '../../history/assumption.ts';
 import type { Sentence } from '../../history/text/sentence.ts';
 import { unlessHeapFills } from '../../support/heap.ts';
 import type { CoreCertificate, LinearizationCertificate } from '../linearizability/certificate.ts';
@@ -80,7 +80,7 @@ export interface LevelFindings {
 export type VerdictKind = 'holds' | 'violated' | 'unknown' | 'vacuous';
 
 /** What a check took for granted. A guess has the verdict under its other reading. See `withAssumptions`. */
-export type Assumption = Declared | Guessed<VerdictKind> | Unconfirmed;
+export type Assumption = Declared | Implied | Guessed<VerdictKind> | Unconfirmed;
 
 /** The verdict that a test declares in `expect`. */
 export type ExpectedVerdict = 'holds' | 'violated';

@@ -152,7 +152,7 @@ export class ExactlyOnceCheck implements IncrementalCheck {
     const isInDoubt = this.#inDoubt > 0 && counts.unchecked <= this.#inDoubt * this.#maxInDoubt;
     return withAssumptions(verdict, [
       isInDoubt
-        ? assume.declared(`no loss among ${unchecked} that a delivery of unknown outcome may have consumed`)
+        ? assume.implied(`no loss among ${unchecked} that a delivery of unknown outcome may have consumed`)
         : unreadWrites(`no later read or delivery could confirm ${unchecked}`, ADVICE_ON_END, this.#options),
     ]);
   }

@@ -171,7 +171,9 @@ export function checkTransactions(transactions: Transactions, options: Isolation
     refuted: placement.refuted(),
     ...(undecided.length > 0 ? { undecided } : {}),
   };
-  const assumed = [...(options.workload === 'list-append' ? [] : namesOf(options.assume)), ...transactions.assumed];
+  const ofVersions = options.workload === 'list-append' ? [] : namesOf(options.assume);
+  const declared = assume.declaredBy(options, 'assume', ...ofVersions);
+  const implied = [...(declared.length > 0 ? [] : ofVersions), ...transactions.assumed].map(assume.implied);
   // Skip the search for lost appends if strong-read-committed holds, since any lost append would violate that level.
   const loss = placement.verdictOf('strong-read-committed') === 'holds' ? undefined : warnOfLoss(analysis, verdict);
   const isCurrent = placement.verdictOf('strict-serializable') === 'holds';
@@ -179,7 +181,7 @@ export function checkTransactions(transactions: Transactions, options: Isolation
   const common = {
     exercised,
     ...(options.allLevels === true && { levels }),
-    assumed: assumed.map(assume.declared),
+    assumed: [...declared, ...implied],
     ...(warning === undefined ? {} : { warnings: [warning] }),
   };
   if (verdict === 'violated') {

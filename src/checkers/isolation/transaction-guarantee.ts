@@ -123,7 +123,7 @@ function isolationByTimestamps(
   const checksFinalReads = level.order !== 'realtime' && allowStaleFinalReads !== true;
   // The verdict on an isolation level already states that it assumes the timestamps.
   const annotate = (verdict: Verdict, { assumed }: TimestampedInput): Verdict =>
-    withAssumptions(needingReads(verdict), (isExternal ? ['timestamps', ...assumed] : assumed).map(assume.declared));
+    withAssumptions(needingReads(verdict), (isExternal ? ['timestamps', ...assumed] : assumed).map(assume.implied));
   const check = (history: History): Verdict => {
     const input = new TimestampedInput(kind);
     for (const operation of history.operations) input.push(operation);

@@ -66,7 +66,7 @@ function checkLeases(history: History, options: Options): Verdict {
     'no leases overlap if an acquire by the holder changes nothing. If your lock works that way, use --reentry keep';
   const guesses = verdict.verdict === 'holds' ? doubtLateReleases(requests, options) : [];
   return withHints(
-    withAssumptions(verdict, [...assumed.map(assume.declared), ...guesses]),
+    withAssumptions(verdict, [...assumed.map(assume.implied), ...guesses]),
     dependsOnReentry ? [hint] : [],
   );
 }

@@ -56,7 +56,7 @@ export function checkLongFork(history: History, level = 'strict-serializable'): 
   const refuted = findings.has('long-fork') ? LEVELS.forbiddenBy : (['read-committed'] as const);
   return withAssumptions(
     workloadVerdict(requested, refuted, anomalies, exercised),
-    transactions.assumed.map(assume.declared),
+    transactions.assumed.map(assume.implied),
   );
 }
 

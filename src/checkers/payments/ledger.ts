@@ -1,6 +1,7 @@
 import { canonicalText, identityOf, sameValue, setOwn, type ValueTable } from '../../history/canonical.ts';
 import type { Invocation } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.generated.ts';
+import type { Status } from '../../history/payment-names.ts';
 import { listText } from '../../history/text/plain-text.ts';
 import { cite, sentence } from '../../history/text/sentence.ts';
 import { type Fields, isFields } from '../../history/text/values.ts';
@@ -9,7 +10,7 @@ import type { Findings } from '../core/findings.ts';
 import { type FinalReadOptions, FinalReads, isMarkedFinal } from '../core/operations/final-reads.ts';
 import { endOf, startOf } from '../core/operations/precedence.ts';
 import { resultOf } from '../core/operations/values.ts';
-import { isAsAsked, ORDER_FIELDS, type Status, paymentStatus } from './payment-values.ts';
+import { isAsAsked, ORDER_FIELDS, paymentStatus } from './payment-values.ts';
 
 /** Selects what identifies a payment. */
 export type IdOf = (payment: Fields, entry: Operation) => unknown;

@@ -1,7 +1,7 @@
-import { assume } from '../../history/assumption.ts';
+import { assume, type Declared } from '../../history/assumption.ts';
 import { identityOf } from '../../history/canonical.ts';
 import { effectF } from '../../history/effects.ts';
-import type { Invocation } from '../../history/history.ts';
+import type { History, Invocation } from '../../history/history.ts';
 import { show } from '../../history/history-error.ts';
 import type { Operation } from '../../history/operation.generated.ts';
 import { LIST_OF } from '../../history/payment-names.ts';
@@ -14,7 +14,7 @@ import { membersIn } from '../core/few.ts';
 import { Findings } from '../core/findings.ts';
 import type { Guarantee } from '../core/guarantee.ts';
 import { checkedOnline, ifViolated, type IncrementalCheck, overriding } from '../core/online/incremental-check.ts';
-import { type FinalReadOptions, startsFinalPhase } from '../core/operations/final-reads.ts';
+import { startsFinalPhase } from '../core/operations/final-reads.ts';
 import { type CallRules, validated } from '../core/operations/validated.ts';
 import { valueError } from '../core/operations/values.ts';
 import { type Exercised, type Verdict, verdictOf, type Violated, withHints } from '../core/verdict.ts';
@@ -26,6 +26,7 @@ import { namingChargesByKey } from './charge-names.ts';
 import { askedIn, type FindFinalList, type IdOf, Ledger } from './ledger.ts';
 import { type MutableCall, normalizing, requiringFields } from './normalizing.ts';
 import { keyingByOrder } from './order-keys.ts';
+import { checkPaymentTable } from './payment-table.ts';
 import {
   ADVICE_ON_NAMES,
   hasAskedTerms,
@@ -34,25 +35,14 @@ import {
   DECLINED,
   LIST_SHAPES,
   normalizePayment,
+  NO_INSTALMENTS,
   ORDER_FIELDS,
+  type PaymentDesign,
   REQUEST_SHAPES,
   paymentStatus,
   termsOf,
 } from './payment-values.ts';
 import { checkRefundsAndOrders } from './refunds-and-orders.ts';
-
-/** How a payment service differs from the default design. */
-export interface PaymentDesign extends FinalReadOptions {
-  /** Set this if one idempotency key may name a different payment in each account. Default: false. */
-  readonly keysPerAccount?: boolean;
-  /** Declares that no order is paid in equal instalments, so that a second charge is a duplicate. Default: false. */
-  readonly oneChargePerOrder?: boolean;
-  /**
-   * Fields of requests, replies and listed payments that may rightly differ, such as a trace id. A dot selects a
-   * nested field. Default: none.
-   */
-  readonly ignoreFields?: readonly string[];
-}
 
 const REQUEST_RULES: CallRules = {
   insteadOfKey: 'a payment specifies its account in the value',
@@ -70,12 +60,6 @@ const ANOMALIES = {
 const HINT_ON_KEYS =
   'a key was used in several accounts. If that is allowed, use --keys-per-account (`keysPerAccount`)';
 
-const NO_INSTALMENTS = assume.guessed(
-  'orders are not paid in equal instalments',
-  'If they are not, add --one-charge-per-order (`oneChargePerOrder`). If they are, add --ignore-field order',
-  'holds',
-);
-
 /**
  * The guarantees of the `payments` workload. See docs/reference/exactly-once.md.
  *
@@ -91,6 +75,12 @@ export function paymentGuarantees(design: PaymentDesign, hasProvider: boolean): 
     return keysPerAccount ? [payment['account'], payment['idempotencyKey']] : payment['idempotencyKey'];
   };
   const charges = ofCharges(exactlyOnce(listedOnce('charge', idOf, design)));
+  if (design.rows !== undefined) {
+    const { name, anomalies, property } = charges;
+    const promise = 'No payment is charged more than once.';
+    const check = (history: History): Verdict => checkPaymentTable(history, design);
+    return [{ name, promise, evidence: 'black-box', anomalies, property: property!, check }];
+  }
   const listed: Guarantee = {
     ...charges,
     anomalies: { ...charges.anomalies, ...ANOMALIES },
@@ -201,7 +191,7 @@ class PaymentCheck implements IncrementalCheck {
   readonly #refunds: Ledger;
   readonly #chargesOnce: IncrementalCheck;
   readonly #refundsOnce: IncrementalCheck;
-  readonly #ignored: readonly string[];
+  readonly #ignored: readonly Declared[];
   readonly #oneChargePerOrder: boolean;
   /** The number of completions since the ledgers were last checked. */
   #news = 0;
@@ -209,7 +199,9 @@ class PaymentCheck implements IncrementalCheck {
   constructor(idOf: IdOf, design: PaymentDesign) {
     [this.#charges, this.#chargesOnce] = checkingLedger('charge', idOf, design);
     [this.#refunds, this.#refundsOnce] = checkingLedger('refund', idOf, design);
-    this.#ignored = design.ignoreFields ?? [];
+    const { ignoreFields = [] } = design;
+    const text = `differences in ${listText(ignoreFields)} do not matter`;
+    this.#ignored = ignoreFields.length === 0 ? [] : assume.declaredBy(design, 'ignoreFields', text);
     this.#oneChargePerOrder = design.oneChargePerOrder ?? false;
   }
 
@@ -262,12 +254,14 @@ class PaymentCheck implements IncrementalCheck {
     if (anomalies.length > 0 && this.#sharesKeys()) hints.add(HINT_ON_KEYS);
     const found = verdictOf(anomalies, exercised, untested);
     const unchecked = [
-      ...parts.flatMap((verdict) => ('reason' in verdict ? [] : (verdict.assumed ?? []))).map(({ text }) => text),
-      ...this.#charges.describeUnchecked('charge'),
-      ...this.#refunds.describeUnchecked('refund'),
-      ...(this.#ignored.length === 0 ? [] : [`differences in ${listText(this.#ignored)} do not matter`]),
+      ...parts.flatMap((verdict) => ('reason' in verdict ? [] : (verdict.assumed ?? []))),
+      ...this.#charges.describeUnchecked('charge').map(assume.implied),
+      ...this.#refunds.describeUnchecked('refund').map(assume.implied),
+      ...this.#ignored,
     ];
-    return withAssumptions(withHints(found, [...hints]), [...new Set(unchecked)].map(assume.declared));
+    return withAssumptions(withHints(found, [...hints]), [
+      ...new Map(unchecked.map((one) => [one.text, one])).values(),
+    ]);
   }
 
   /** An order that is charged again after its client knew of the first charge may be paid in instalments. */

@@ -1,13 +1,37 @@
 // The values of payment operations: what they must look like, and which differences between them matter.
+import { assume } from '../../history/assumption.ts';
 import { sameValue, setOwn } from '../../history/canonical.ts';
 import { show } from '../../history/history-error.ts';
 import type { Operation } from '../../history/operation.generated.ts';
-import { LIST_OF, STATUSES } from '../../history/payment-names.ts';
+import { LIST_OF, type PaymentRows, type Status, statusOfWord } from '../../history/payment-names.ts';
 import { type Fields, isFields } from '../../history/text/values.ts';
 import { quotedFlag } from '../../support/shell-words.ts';
+import type { FinalReadOptions } from '../core/operations/final-reads.ts';
 import type { CallShape } from '../core/operations/signatures.ts';
 import { valueError } from '../core/operations/values.ts';
+import type { Assumption } from '../core/verdict.ts';
 import { canonicalAmount, isAmount, unitsOf } from './amounts.ts';
+
+/** How a payment service differs from the default design. */
+export interface PaymentDesign extends FinalReadOptions {
+  /** Checks a table that `readHistory` has read with the same option, in place of a history of calls. */
+  readonly rows?: PaymentRows;
+  /** Set this if one idempotency key may name a different payment in each account. Default: false. */
+  readonly keysPerAccount?: boolean;
+  /** Declares that no order is paid in equal instalments, so that a second charge is a duplicate. Default: false. */
+  readonly oneChargePerOrder?: boolean;
+  /**
+   * Fields of requests, replies and listed payments that may rightly differ, such as a trace id. A dot selects a
+   * nested field. Default: none.
+   */
+  readonly ignoreFields?: readonly string[];
+}
+
+export const NO_INSTALMENTS: Assumption = assume.guessed(
+  'orders are not paid in equal instalments',
+  'If they are not, add --one-charge-per-order (`oneChargePerOrder`). If they are, add --ignore-field order',
+  'holds',
+);
 
 export const DECLINED = 'card declined';
 
@@ -77,23 +101,8 @@ export const LIST_SHAPES: Readonly<Record<string, CallShape>> = Object.fromEntri
   ]),
 );
 
-export type Status = (typeof STATUSES)[number];
-
-const WORDS: Readonly<Record<Status, string>> = {
-  succeeded: 'succeeded success successful ok paid charged captured completed settled approved',
-  refunded: 'refunded partially_refunded',
-  pending: 'pending processing requires_confirmation',
-  failed: 'failed declined rejected refused denied canceled cancelled voided requires_payment_method',
-};
-
-const STATUS_OF_WORD: ReadonlyMap<string, Status> = new Map(
-  STATUSES.flatMap((status) => WORDS[status].split(' ').map((word) => [word, status] as const)),
-);
-
 /** No money has moved, but the customer may yet complete the payment. Until then, it need not be listed. */
 const INCOMPLETE: readonly string[] = ['requires_payment_method', 'requires_confirmation'];
-
-const HTTP_SUCCESS = /^2\d\d$/;
 
 function wordIn({ status }: Fields): string {
   return isName(status) ? String(status).toLowerCase() : '';
@@ -107,8 +116,7 @@ function wordIn({ status }: Fields): string {
 export function paymentStatus(payment: Fields, entry: Operation): Status {
   const given = payment['status'] ?? null;
   if (given === null) return 'succeeded';
-  const word = wordIn(payment);
-  const status = STATUS_OF_WORD.get(word) ?? (HTTP_SUCCESS.test(word) ? 'succeeded' : undefined);
+  const status = statusOfWord(wordIn(payment));
   if (status !== undefined) return status;
   throw valueError(
     entry,

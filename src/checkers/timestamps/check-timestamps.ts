@@ -142,7 +142,7 @@ function buildVerdict(
   // External consistency is a promise about the timestamps themselves, and is not in the lattice of isolation levels.
   if (name === 'external-consistency') return verdict;
   const [strongest, refuted] = verdict.verdict === 'holds' ? [[name], []] : [[], [name]];
-  return { ...verdict, levels: { requested: name, strongest, refuted }, assumed: [assume.declared('timestamps')] };
+  return { ...verdict, levels: { requested: name, strongest, refuted }, assumed: [assume.implied('timestamps')] };
 }
 
 /**

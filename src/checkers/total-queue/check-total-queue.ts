@@ -273,13 +273,13 @@ class QueueCheck implements IncrementalCheck {
     // These items were not lost, since they have been dequeued, and a consumer has until its timeout to answer.
     if (held > 0)
       assumed.push(
-        assume.declared(
+        assume.implied(
           `consumers still hold ${countOf(held, 'dequeued item')} without an ack. To check these items, drain after the redelivery timeout and mark the drain \`final?\``,
         ),
       );
     // An unknown outcome says that the dequeue may have taken effect.
     if (inDoubt > 0)
-      assumed.push(assume.declared(`dequeues of unknown outcome took ${countOf(inDoubt, 'missing item')}`));
+      assumed.push(assume.implied(`dequeues of unknown outcome took ${countOf(inDoubt, 'missing item')}`));
     return assumed;
   }
 

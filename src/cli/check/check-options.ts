@@ -3,9 +3,11 @@ import { DATE_ORDERS } from '../../history/dates.ts';
 import { DURATION_FIELDS } from '../../history/mapping/durations.ts';
 import { FORMATS } from '../../history/formats/format.ts';
 import type { ReadOptions } from '../../history/input.ts';
-import { EXPECTED, FIELDS, IN_VALUE } from '../../history/mapping/rename-fields.ts';
+import { EXPECTED, FIELDS, IN_VALUE } from '../../history/mapping/mapping.ts';
+import { PAYMENT_ROWS } from '../../history/payment-names.ts';
 import { flagOf } from '../../history/text/plain-text.ts';
 import { UsageError } from '../../support/errors.ts';
+import { quotedFlag, shellWord } from '../../support/shell-words.ts';
 import { parseName } from '../../support/unknown-name-error.ts';
 import type { WorkloadOptions } from '../../workloads/catalogue/catalogue.ts';
 import { CHECK_OPTIONS, type CheckFlags } from '../options/check-options.ts';
@@ -45,6 +47,7 @@ const OPTION_OF_FLAG: Readonly<Partial<Record<keyof CheckFlags, keyof WorkloadOp
   atLeastOnce: 'atLeastOnce',
   keysPerAccount: 'keysPerAccount',
   oneChargePerOrder: 'oneChargePerOrder',
+  rows: 'rows',
   ignoreField: 'ignoreFields',
   unordered: 'unordered',
   settle: 'settleMicros',
@@ -99,7 +102,7 @@ export function parseWorkloadOptions(
 function parseWorkloadOption(name: keyof CheckFlags, given: CheckOptions): unknown {
   if (name === 'ignoreErrors') return false;
   if (name === 'rejection') return Object.fromEntries(parsePairs('--rejection', given.rejection!, 'not-found=absent'));
-  if (name === 'ignoreField') return given.ignoreField!.flatMap((several) => several.split(','));
+  if (name === 'ignoreField') return namesIn(given.ignoreField!);
   if (name !== 'assume') return CHECK_OPTIONS[name].parse(given[name]!, flagOf(name));
   return given
     .assume!.flatMap((several) => several.split(','))
@@ -125,19 +128,39 @@ export function parseReadOptions(given: CheckOptions): ReadOptions {
     ...(renumber !== undefined && { renumber }),
     ...(timeUnit !== undefined && { timeUnit: parseName('time unit', timeUnit, TIME_UNITS) }),
     ...(dateOrder !== undefined && { dateOrder: parseName('order of dates', dateOrder, DATE_ORDERS) }),
+    ...(given.rows !== undefined && { rows: parseName('kind of rows', given.rows, PAYMENT_ROWS) }),
+    ...(given.skipMessages === true && { skipMessages: true }),
     ...(encoding !== undefined && { encoding }),
-    ...(ignoreField && { ignoreFields: ignoreField.flatMap((several) => several.split(',')) }),
+    ...(ignoreField && { ignoreFields: namesIn(ignoreField) }),
     ...((sort ?? fileOrder) && { sorted: sort === true }),
   };
 }
 
-/** Parses comma-separated `FROM=TO` pairs. */
-function parsePairs(flag: string, given: readonly string[], example: string): ReadonlyMap<string, string> {
-  const pairs = given
-    .flatMap((several) => several.split(','))
-    .map((pair) => pair.split('=').map((name) => name.trim()));
-  const wrong = pairs.find((pair) => pair.length !== 2 || pair.includes(''));
-  if (wrong !== undefined)
-    throw new UsageError(`invalid ${flag} ${wrong.join('=')}: expected FROM=TO, such as ${example}.`);
-  return new Map(pairs as [string, string][]);
+/** Splits comma-separated names. A comma in brackets, as in `Start (UTC, ms)`, belongs to its name. */
+export function namesIn(given: readonly string[]): readonly string[] {
+  return given.flatMap((several) => several.split(/,(?![^(]*\))/));
+}
+
+/** Parses comma-separated `FROM=TO` pairs. Only FROM is the user's text, and may have commas and equals signs. */
+export function parsePairs(flag: string, given: readonly string[], example: string): ReadonlyMap<string, string> {
+  const pairs = new Map<string, string>();
+  for (const several of given) {
+    const rest = several.replace(/(.+?)=([^,=]+)(?:,|$)/gsy, (_, from: string, to: string) => {
+      pairs.set(from.trim(), to.trim());
+      return '';
+    });
+    if (rest !== '' || several === '')
+      throw new UsageError(`invalid ${flag} ${rest}: expected FROM=TO, such as ${example}.`);
+  }
+  return pairs;
+}
+
+/** The command line that checks a file with these flags. */
+export function checkCommand(file: string, options: CheckOptions): string {
+  const flags = Object.entries(options).flatMap(([name, given]) => {
+    const flag = flagOf(name);
+    if (typeof given === 'boolean') return given ? flag : flag.replace('--', '--no-');
+    return [given].flat().map((one) => quotedFlag(flag, one));
+  });
+  return ['npx capcheck check', shellWord(file), ...flags].join(' ');
 }

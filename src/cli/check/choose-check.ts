@@ -16,7 +16,7 @@ import { type CheckOptions, parseReadOptions, parseWorkloadOptions } from './che
 
 interface Context extends Pick<
   ReadOptions,
-  'onAssumedTimeUnit' | 'onAssumption' | 'onOtherField' | 'onIncomplete' | 'onOutcomes' | 'outageNanos' | 'live'
+  'measuresTime' | 'onAssumption' | 'onOtherField' | 'onIncomplete' | 'onOutcomes' | 'outageNanos' | 'live'
 > {
   /** Receives the verdict on a large history while its explanation and the other levels are still being computed. */
   readonly onEarlyVerdict?: (text: string) => void;

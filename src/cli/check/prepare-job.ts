@@ -5,12 +5,9 @@ import type { Spec } from '../../checkers/linearizability/spec.ts';
 import type { ProgressGuarantee } from '../../checkers/progress/check-progress.ts';
 import type { ProgressOptions } from '../../checkers/progress/fault-windows.ts';
 import { progressOf } from '../../checkers/progress/measure-progress.ts';
-import { assume, type ReaderAssumption } from '../../history/assumption.ts';
-import type { AssumedTimeUnit, TimeUnit } from '../../history/mapping/clock.ts';
-import { HistoryError } from '../../history/history-error.ts';
-import { SAMPLE_RECORDS } from '../../history/input.ts';
+import { assume, type ReaderGuess } from '../../history/assumption.ts';
+import { SAMPLE_RECORDS, unrivalled } from '../../history/input.ts';
 import { OutcomeLog } from '../../history/outcome-log.ts';
-import { flagOf } from '../../history/text/plain-text.ts';
 import { MICROS_PER_MILLI, NANOS_PER_MILLI } from '../../support/units.ts';
 import { parseName } from '../../support/unknown-name-error.ts';
 import { parseDuration } from '../options/arguments.ts';
@@ -18,14 +15,7 @@ import type { LoadCatalog } from '../options/load-systems.ts';
 import type { CheckOptions } from './check-options.ts';
 import { chooseCheck } from './choose-check.ts';
 import type { InferredCheck } from './infer-check.ts';
-
-const UNIT_NAMES: Readonly<Record<TimeUnit, string>> = {
-  ns: 'nanoseconds',
-  us: 'microseconds',
-  ms: 'milliseconds',
-  s: 'seconds',
-  d: 'days, as in a spreadsheet',
-};
+import type { FileReadings } from './readings.ts';
 
 /** The flags that take a duration. A value without a unit is 0, or a number of versions. */
 const DURATIONS = ['maxStaleness', 'maxRecovery', 'settle', 'clockError', 'tolerance', 'ttl'] as const;
@@ -34,6 +24,8 @@ const DURATIONS = ['maxStaleness', 'maxRecovery', 'settle', 'clockError', 'toler
 interface Environment {
   readonly inferred?: InferredCheck | undefined;
   readonly input?: LiveInput | undefined;
+  /** Resolves to undefined if the file can't be read again. */
+  readonly readings?: () => Promise<FileReadings | undefined>;
   readonly loadSpec?: (path: string) => Promise<Spec>;
   readonly onEarlyVerdict?: (text: string) => void;
 }
@@ -43,36 +35,22 @@ export async function prepareJob(
   file: string,
   options: CheckOptions,
   load: LoadCatalog,
-  { inferred, input, ...hooks }: Environment = {},
+  { inferred, input, readings, ...hooks }: Environment = {},
 ): Promise<CheckJob> {
   const flags = { ...options, ...inferred?.options };
-  const assumed = new Set(inferred === undefined ? [] : [inferred.assumption]);
-  if (options.trustHints === true) assumed.add("the spec's hints are true");
-  const duration = DURATIONS.find((flag) => /\D/.test(options[flag] ?? ''));
-  const dependsOnUnit = duration !== undefined;
-  if (input !== undefined && dependsOnUnit && options.timeUnit === undefined) input.minHeadLines = SAMPLE_RECORDS;
-  const onAssumedTimeUnit = ({ unit, isConventional, isPlausible }: AssumedTimeUnit): void => {
-    // Nanoseconds are only the last resort. If that guess were wrong, no duration would ever appear to be exceeded.
-    const isDoubtful = !isPlausible || (duration === 'ttl' && unit === 'ns' && !isConventional);
-    // Seconds are doubtful only if they may be serial dates.
-    const timeUnit = unit === 's' ? 'd' : 'ms';
-    if (isDoubtful && duration !== undefined)
-      throw new HistoryError(
-        `cannot infer the time unit, which ${flagOf(duration)} depends on; set --time-unit.`,
-        { file },
-        { flags: { timeUnit }, condition: `times are in ${UNIT_NAMES[timeUnit]}` },
-      );
-    if (dependsOnUnit || !isConventional) assumed.add(`times are in ${UNIT_NAMES[unit]}; if not, set --time-unit`);
-  };
-  const ofReader = new Map<string, ReaderAssumption>();
+  const guesses = new Map<string, ReaderGuess>();
+  const onAssumption = (guess: ReaderGuess): void => void guesses.set(guess.text, guess);
+  if (inferred !== undefined) onAssumption(unrivalled(inferred.assumption));
+  const hasDuration = DURATIONS.some((flag) => /\D/.test(options[flag] ?? ''));
+  if (input !== undefined && hasDuration && options.timeUnit === undefined) input.minHeadLines = SAMPLE_RECORDS;
   const fields = new Set<string>();
   let outcomes = new OutcomeLog();
   const files = new Map<string, string>();
   const chosen = await chooseCheck(flags, async () => inferred?.catalog ?? load(), {
-    onAssumedTimeUnit,
-    onAssumption: (assumption) => ofReader.set(assumption.text, assumption),
+    measuresTime: hasDuration,
+    onAssumption,
     onOtherField: (name) => fields.add(name),
-    onIncomplete: (assumption) => assumed.add(assumption),
+    onIncomplete: (assumption) => onAssumption(unrivalled(assumption)),
     onOutcomes: (read) => (outcomes = read),
     ...outageOption(options),
     onFile: (path, text) => files.set(path, text),
@@ -92,8 +70,12 @@ export async function prepareJob(
     // With --claim, don't list unread fields, since a system's own guarantees may read any field.
     assumed() {
       const annotations = flags.claim === undefined ? describeAnnotations(fields, claim.guarantees) : [];
-      return [...[...assumed, ...annotations].map(assume.declared), ...ofReader.values()];
+      const hints = assume.declaredBy(options, 'trustHints', "the spec's hints are true");
+      return [...hints, ...guesses.values(), ...annotations.map(unrivalled)];
     },
+    doubts: () => [...guesses.values()].filter(({ otherwise }) => otherwise.readings.length > 0),
+    otherFindings: async (guess) =>
+      (await (await readings?.())?.under(flags, guess.otherwise))?.map((one) => one.findings),
     progress: () => progressOf(outcomes, counted),
     outcomes: () => outcomes,
     progressGuarantees: await progressGuarantees(options, counted, claim.guarantees.length === 0),

@@ -2,8 +2,10 @@ import type { Spec } from '../../checkers/linearizability/spec.ts';
 import { convertingErrors } from '../../checkers/linearizability/spec-hints/by-key.ts';
 import { requireFields, UsageError } from '../../support/errors.ts';
 import { existsSync, statSync } from 'node:fs';
-import { type CheckJob, mayReadOtherwise } from '../../actions/check/check.ts';
+import { Readable } from 'node:stream';
+import type { CheckJob } from '../../actions/check/check.ts';
 import { checkFiles } from '../../actions/check/check-files.ts';
+import type { LiveInput } from '../../actions/check/live-input.ts';
 import { withProgressLines } from '../../actions/check/still-working.ts';
 import { HistoryError } from '../../history/history-error.ts';
 import { isEtcdReport, resolveHistoryPath, savedRunsIn } from '../../history/run-folder.ts';
@@ -14,6 +16,7 @@ import { isCustomSpec } from '../check/choose-check.ts';
 import { inferCheck } from '../check/infer-check.ts';
 import { openLiveInput } from '../check/open-input.ts';
 import { prepareJob } from '../check/prepare-job.ts';
+import type { FileReadings } from '../check/readings.ts';
 import type { CommandDefinition } from '../command.ts';
 import { CHECK_OPTIONS } from '../options/check-options.ts';
 import type { LoadCatalog } from '../options/load-systems.ts';
@@ -54,40 +57,60 @@ export const CHECK: CommandDefinition = {
     return withProgressLines({ text, isLarge }, async (status) => {
       const input = openLiveInput(paths, options, status);
       const jobs: CheckJob[] = [];
+      const readings = new Map<string, () => Promise<FileReadings | undefined>>();
       for (const path of paths) {
         const inferred = await inferCheck(path, options, { load, terminal });
         const onEarlyVerdict = (verdict: string): void => terminal.err(`${path}: ${verdict}\n`);
-        jobs.push(await prepareJob(path, options, load, { inferred, input, loadSpec, onEarlyVerdict }));
+        let known: Promise<FileReadings | undefined> | undefined;
+        readings.set(path, () => (known ??= readingsOf(path, load, input)));
+        const environment = { inferred, input, readings: readings.get(path)!, loadSpec, onEarlyVerdict };
+        jobs.push(await prepareJob(path, options, load, environment));
       }
       if (paths.length > 1) refuseFlags(given, ['dot', 'visualize'], 'requires a single history');
       try {
         const code = await checkFiles(jobs, { ...options, threads: flags.workers }, terminal, input);
-        for (const { file } of code === exitCodeOf('unknown') ? jobs.filter(mayReadOtherwise) : [])
-          for (const line of await advise(file, options, load))
+        for (const { file } of code === exitCodeOf('unknown') ? jobs.filter((job) => job.doubts().length > 0) : [])
+          for (const line of await advise(file, options, readings.get(file)))
             (options.json ? terminal.err : terminal.out)(`${line}\n`);
         return code;
       } catch (error) {
         if (!(error instanceof HistoryError) || error.place.file === undefined) throw error;
-        const advice = await advise(error.place.file, options, load, error);
+        const advice = await advise(error.place.file, options, readings.get(error.place.file), error);
         throw new HistoryError([error.problem, ...advice].join('\n'), error.place);
       }
     });
   },
 };
 
+/** Undefined for a file that can't be read again. */
+async function readingsOf(
+  path: string,
+  load: LoadCatalog,
+  input: LiveInput | undefined,
+): Promise<FileReadings | undefined> {
+  const kept = input?.kept;
+  if (input === undefined ? !isRegularFile(path) : kept === undefined) return undefined;
+  const { FileReadings } = await import('../check/readings.ts');
+  return new FileReadings({
+    open: (encoding) => openSource(kept === undefined ? path : Readable.from([kept]), undefined, encoding),
+    prepare: (flags) => prepareJob(path, flags, load, { loadSpec }),
+  });
+}
+
 /** The advice on a file that was refused or doubted. It takes further passes, so a pipe or a growing file gets none. */
 async function advise(
   path: string,
   options: CheckOptions,
-  load: LoadCatalog,
+  readingsOfFile: (() => Promise<FileReadings | undefined>) | undefined,
   refusal?: HistoryError,
 ): Promise<readonly string[]> {
   const { spec, isolation, workload, claim, maxStaleness, follow } = options;
   const isInferred = (spec ?? isolation ?? workload ?? claim ?? maxStaleness) === undefined;
   if (isInferred || follow === true || path === STANDARD_INPUT || !isRegularFile(path)) return [];
+  const readings = await readingsOfFile?.();
+  if (readings === undefined) return [];
   const { adviseOnFile } = await import('../check/advise.ts');
-  const open = (encoding: string | undefined) => openSource(path, undefined, encoding);
-  return adviseOnFile({ open, prepare: (flags) => prepareJob(path, flags, load, { loadSpec }) }, options, refusal);
+  return adviseOnFile(path, readings, options, refusal);
 }
 
 /** Below this size, only a search can take long. */

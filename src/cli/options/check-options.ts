@@ -110,6 +110,10 @@ export const CHECK_OPTIONS = {
     '--one-charge-per-order',
     'with --workload payments: no order is paid in equal instalments',
   ),
+  rows: text(
+    '--rows <kind>',
+    'with --workload payments: the rows of the table are charges that the service has stored, or requests',
+  ),
   ignoreField: repeated(
     text(
       '--ignore-field <name>',
@@ -192,19 +196,19 @@ export const CHECK_OPTIONS = {
   ),
   timeUnit: text(
     '--time-unit <unit>',
-    `unit of numeric timestamps: ${TIME_UNITS.join(', ')}, where d is for the serial dates of spreadsheets (default: inferred from the first timestamps)`,
+    `unit of numeric timestamps: ${TIME_UNITS.join(', ')}, where d is for the serial dates of spreadsheets (default: guessed from the first timestamps)`,
   ),
   map: repeated(
     text(
       '--map <fields>',
       'rename fields, as FROM=TO: ts=time,client=process,event=type,op=f (a dot selects a nested field); ' +
-        'TO may also be commitTimestamp, readTimestamp, storeTimestamp (both), startTimestamp, or a field of a payment, such as idempotencyKey or amount',
+        'TO may also be commitTimestamp, readTimestamp, storeTimestamp (both), startTimestamp, success, failed, or a field of a payment, such as idempotencyKey or amount',
     ),
   ),
   rename: repeated(
     text(
       '--rename <words>',
-      'rename entry types, operations and the statuses of payments, as FROM=TO: call=invoke,return=ok,put=write',
+      'rename entry types, operations, outcomes and the statuses of payments, as FROM=TO: call=invoke,put=write,busy=fail,404=absent',
     ),
   ),
   renumber: toggle(
@@ -213,6 +217,7 @@ export const CHECK_OPTIONS = {
   ),
   sort: toggle('--sort', 'sort the operations by time; use this for concatenated logs'),
   fileOrder: toggle('--file-order', 'the operations happened in the order of the file, whatever their times say'),
+  skipMessages: toggle('--skip-messages', 'the records that are skipped as messages are no operations'),
   follow: toggle(
     '--follow',
     'check a file as it grows, until the first violation, Ctrl-C, --pid or --idle-timeout (see docs/how-to/online.md)',

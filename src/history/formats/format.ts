@@ -1,6 +1,5 @@
-import type { DateOrder } from '../dates.ts';
-import type { ForeignNames } from '../mapping/rename-fields.ts';
 import { HistoryError, locate } from '../history-error.ts';
+import type { Mapping } from '../mapping/mapping.ts';
 import { notUtf8 } from './lines.ts';
 
 /** The file format of a history; docs/reference/histories.md describes each. */
@@ -37,13 +36,7 @@ export function locating(sink: RecordSink): RecordSink {
 }
 
 /** The options that readers of tables and logs need. */
-export interface TableOptions {
-  /** Maps the file's field, type and operation names to Jepsen's. */
-  readonly names?: ForeignNames;
-  /** Fields or columns that mean nothing to the check, whatever they look like. */
-  readonly ignoreFields?: readonly string[];
-  /** The order in dates such as `03/05/2024`. Default: the only one that fits. */
-  readonly dateOrder?: DateOrder;
+export interface TableOptions extends Mapping {
   /** Called for each line that is skipped, such as a comment. */
   readonly onRemark?: (line: number) => void;
 }

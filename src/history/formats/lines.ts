@@ -105,7 +105,7 @@ export function notUtf8(problem: string, encoding = 'windows-1252'): HistoryErro
   return new HistoryError(
     `${problem}; save it as UTF-8, or name its encoding, as in --encoding ${encoding} (\`encoding\`)`,
     {},
-    { flags: { encoding } },
+    { readings: [{ flags: { encoding } }] },
   );
 }
 

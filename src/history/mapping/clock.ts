@@ -9,38 +9,10 @@ export type TimeUnit = (typeof TIME_UNITS)[number];
 
 export const TIME_UNITS = ['ns', 'us', 'ms', 's', 'd'] as const;
 
-const NANOS: Readonly<Record<TimeUnit, number>> = { ns: 1, us: 1e3, ms: 1e6, s: 1e9, d: 86_400e9 };
-
-/** A unit that was inferred from the first times of a file. */
-export interface AssumedTimeUnit {
-  readonly unit: TimeUnit;
-  /** Whether the times look like Jepsen's, which count nanoseconds from the start of the run. */
-  readonly isConventional: boolean;
-  /** False if the times are no dates and too close together for nanoseconds, or if they may be serial dates. */
-  readonly isPlausible: boolean;
-}
-
-/** The range of plausible recording dates, 2012 to 2040, in seconds since 1970. */
-const MIN_DATE = 1_325_376_000;
-const MAX_DATE = 2_208_988_800;
-
-/**
- * A unit is plausible only if it makes the typical gap between events at most this many seconds. Nanoseconds since boot
- * can look like a date in another unit, but the gaps would then be at least a thousand times too long.
- */
-const MAX_GAP: Readonly<Record<TimeUnit, number>> = { ns: Infinity, us: 0.9, ms: 5, s: 60, d: 0 };
-
-/** Spreadsheets count days from 30 December 1899. */
-const SERIAL_DAY_OF_1970 = 25_569;
+export const NANOS: Readonly<Record<TimeUnit, number>> = { ns: 1, us: 1e3, ms: 1e6, s: 1e9, d: 86_400e9 };
 
 /** With their fifteen digits, serial dates are exact to 9 µs. Rounding to this step restores the time that was entered. */
 const SERIAL_STEP_NANOS = 10_000n;
-
-/** Fractional times are assumed to be seconds if their typical gap is at most this, and milliseconds otherwise. */
-const MAX_FRACTIONAL_GAP = 0.9;
-
-/** If the typical gap between events is smaller than this, the unit is probably not nanoseconds. */
-const MIN_GAP_NANOS = 1_000;
 
 /** About 17 minutes. If the first timestamp is later, times are not relative to the start of the run. */
 const MAX_START_NANOS = 1e12;
@@ -50,57 +22,10 @@ export function isNearStart(first: unknown): boolean {
   return typeof first === 'number' && first >= 0 && first < MAX_START_NANOS;
 }
 
-/**
- * Infers the unit of a file's times from their size and the gaps between them. The numbers alone cannot always decide
- * this, so callers should report the result.
- *
- * @param times the first times of the file, as parsed
- * @returns undefined if none of them is a number
- */
-export function inferTimeUnit(times: readonly unknown[]): AssumedTimeUnit | undefined {
-  const numbers = times.flatMap((time) => numberOf(time) ?? []).map(Number);
-  const [first] = numbers;
-  if (first === undefined) return undefined;
-  const gap = typicalGap(numbers);
-  const hasFractions = !numbers.every(Number.isInteger);
-  const serialSeconds = (first - SERIAL_DAY_OF_1970) * (NANOS.d / NANOS.s);
-  if (hasFractions && serialSeconds >= MIN_DATE && serialSeconds < MAX_DATE) {
-    const isSerial = areSerialDates(numbers);
-    return { unit: isSerial ? 'd' : 's', isPlausible: isSerial, isConventional: false };
-  }
-  const isDateIn = (unit: TimeUnit): boolean => {
-    const seconds = NANOS[unit] / NANOS.s;
-    const isDate = first * seconds >= MIN_DATE && first * seconds < MAX_DATE;
-    return isDate && (hasFractions || gap * seconds <= MAX_GAP[unit]);
-  };
-  const elapsed = !hasFractions ? 'ns' : gap > MAX_FRACTIONAL_GAP && gap < Infinity ? 'ms' : 's';
-  const unit = TIME_UNITS.find(isDateIn) ?? elapsed;
-  const isPlausible = unit !== 'ns' || gap >= MIN_GAP_NANOS;
-  return { unit, isPlausible, isConventional: unit === 'ns' && isNearStart(first) && isPlausible };
-}
-
-/**
- * Whether the numbers have long fractions, but are whole milliseconds if read as days. Any other number does that with a
- * chance of 2 in 100.
- */
-function areSerialDates(numbers: readonly number[]): boolean {
-  const long = new Set(numbers.filter((number) => /\.\d{8}/.test(String(number))));
-  const millis = numbers.map((days) => days * (NANOS.d / NANOS.ms));
-  return long.size >= 3 && millis.every((one) => Math.abs(one - Math.round(one)) < 0.01);
-}
-
-/**
- * The typical gap between distinct times, or Infinity if there is none. Uses the lower quartile, so that long pauses
- * don't skew the result.
- */
-function typicalGap(times: readonly number[]): number {
-  const sorted = Float64Array.from(new Set(times)).sort();
-  const gaps = sorted.subarray(1).map((time, i) => time - sorted[i]!);
-  return gaps.sort()[(gaps.length - 1) >> 2] ?? Infinity;
-}
-
 /** Converts the times of one file to nanoseconds. */
 export class TimeParser {
+  /** For each field, the most decimals that its times have, and the nanoseconds of the last of them. */
+  readonly #steps = new Map<string, { decimals: number; nanos: number }>();
   readonly #unit: TimeUnit;
   readonly #dateOrder: DateOrder | undefined;
   #firstDate: { readonly recorded: unknown; readonly hasZone: boolean } | undefined;
@@ -116,7 +41,11 @@ export class TimeParser {
    */
   parse(time: unknown, field: string): Instant {
     const number = numberOf(time);
-    if (number !== undefined) return inNanos(number, this.#unit, time);
+    if (number !== undefined) {
+      const decimals = typeof number === 'bigint' || Number.isInteger(time) ? 0 : decimalsIn(String(time));
+      this.#noteStep(field, decimals, this.#unit === 'd' ? 1 : NANOS[this.#unit]);
+      return inNanos(number, this.#unit, time);
+    }
     const date = parseDate(time) ?? this.#parseYearLast(time);
     if (date === undefined)
       throw new HistoryError(
@@ -130,7 +59,21 @@ export class TimeParser {
         `${show(time)} has ${hasZone ? 'a' : 'no'} time zone, unlike ${show(this.#firstDate.recorded)}; give all times a zone`,
         { field },
       );
+    const hasSeconds = typeof time !== 'string' || /:\d\d:\d\d/.test(time);
+    this.#noteStep(field, fraction.length, hasSeconds ? NANOS.s : 60 * NANOS.s);
     return BigInt(seconds) * 1_000_000_000n + billionthsOf(fraction);
+  }
+
+  /** The nanoseconds of the last digit of a field's times. A writer may drop trailing zeros, so the longest time counts. */
+  stepOf(field: string): bigint {
+    return BigInt(this.#steps.get(field)?.nanos ?? 1);
+  }
+
+  #noteStep(field: string, decimals: number, unitNanos: number): void {
+    const known = this.#steps.get(field);
+    if (known !== undefined && known.decimals >= decimals && known.nanos <= unitNanos) return;
+    const nanos = Math.max(1, Math.round(unitNanos / 10 ** decimals));
+    this.#steps.set(field, { decimals, nanos: Math.min(nanos, known?.nanos ?? nanos) });
   }
 
   /** Unless the order of day and month is given, each date must show it by itself. */
@@ -157,11 +100,16 @@ function inNanos(number: number | bigint, unit: TimeUnit, recorded: unknown): In
   return ((BigInt(whole! + fraction) * scale + divisor / 2n) / divisor) * step;
 }
 
+export function decimalsIn(number: string): number {
+  const [, fraction = '', exponent = 0] = /(?:\.(\d+))?(?:e-(\d+))?$/.exec(number)!;
+  return fraction.length + Number(exponent);
+}
+
 function billionthsOf(fraction: string): bigint {
   return BigInt(Number(fraction.slice(0, 9)) * 10 ** Math.max(0, 9 - fraction.length));
 }
 
-function numberOf(time: unknown): number | bigint | undefined {
+export function numberOf(time: unknown): number | bigint | undefined {
   if (typeof time === 'number') return Number.isFinite(time) ? time : undefined;
   if (typeof time !== 'string') return typeof time === 'bigint' ? time : undefined;
   // After nanoseconds since 1970, a fraction of ten digits is the counter of a hybrid logical clock.

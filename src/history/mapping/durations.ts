@@ -1,5 +1,5 @@
 // Records that have one time and a duration, in place of the times of call and return.
-import { type Instant, TimeParser, type TimeUnit } from './clock.ts';
+import { decimalsIn, NANOS, TimeParser, type TimeUnit } from './clock.ts';
 import { HistoryError, show } from '../history-error.ts';
 
 export const DURATION_UNITS = ['s', 'ms', 'us', 'ns'] as const;
@@ -53,6 +53,8 @@ export class DurationField {
   readonly name: string;
   /** Its name after renaming. */
   readonly field: string;
+  /** The nanoseconds of the last digit of the longest number so far. */
+  step: number = Infinity;
   readonly #unit: TimeUnit | undefined;
 
   constructor(name: string, field: string) {
@@ -64,6 +66,9 @@ export class DurationField {
   /** @throws HistoryError for anything but a duration, or a number whose unit nothing states */
   parse(cell: unknown): bigint {
     const stated = statedDuration(cell);
+    const [, amount = '', word = 's'] = /([\d.]+(?:e-\d+)?) ?(\p{L}+)?$/u.exec(String(cell)) ?? [];
+    const unit = stated === undefined ? this.#unit : unitInName(word);
+    this.step = Math.min(this.step, Math.ceil(NANOS[unit ?? 'ns'] / 10 ** decimalsIn(amount)));
     if (stated !== undefined) return stated;
     const place = { field: this.name };
     if (!/^\d+(?:\.\d+)?(?:e-\d+)?$/.test(String(cell)))
@@ -77,21 +82,39 @@ export class DurationField {
 /** The time that a client spent on a call. */
 export interface Span {
   readonly process: unknown;
-  readonly from: Instant;
-  readonly to: Instant;
+  from: bigint;
+  to: bigint;
 }
 
-/** A coarse clock and rounded durations may make successive calls overlap by this much. */
-const ROUNDING_NANOS = 2_000_000;
+/**
+ * Widens a call to the ticks of a clock that advances in steps. Equal times overlap, so the order of two calls then
+ * holds wherever in their last digit they happened.
+ */
+export function spanOnTicks(process: unknown, at: bigint, nanos: bigint, step: bigint, isStart: boolean): Span {
+  const length = ((nanos + step - 1n) / step) * step;
+  return isStart ? { process, from: at, to: at + length } : { process, from: at - length, to: at };
+}
 
-/** Whether each client begins a call only after its previous one has ended. */
-export function takeTurns(spans: readonly Span[]): boolean {
-  const ends = new Map<unknown, Instant>();
-  return spans
-    .toSorted((a, b) => (a.from < b.from ? -1 : Number(a.from > b.from)))
-    .every(({ process, from, to }) => {
-      const previous = ends.get(process) ?? from;
-      ends.set(process, to);
-      return Number(BigInt(previous) - BigInt(from)) < ROUNDING_NANOS;
-    });
+/**
+ * Widened calls of one client may overlap. This cuts the computed end of each back to the neighbour's recorded one, unless
+ * some overlap by more than the `slack`, and so were concurrent.
+ *
+ * @param spans in the order of the file
+ * @returns whether every client takes turns
+ */
+export function takeTurns(spans: readonly Span[], slack: bigint, isStart: boolean): boolean {
+  let isSequential = true;
+  for (const [process, own] of Map.groupBy(spans, (span) => span.process)) {
+    if (process === undefined) continue;
+    own.sort((a, b) => Number(isStart ? a.from - b.from : a.to - b.to));
+    const overlapping = own.flatMap((span, i) =>
+      i > 0 && span.from < own[i - 1]!.to ? [[own[i - 1]!, span] as const] : [],
+    );
+    const isConcurrent = overlapping.some(([first, second]) => first.to - second.from > slack);
+    isSequential &&= !isConcurrent;
+    for (const [first, second] of isConcurrent ? [] : overlapping)
+      if (isStart) first.to = second.from;
+      else second.from = first.to;
+  }
+  return isSequential;
 }

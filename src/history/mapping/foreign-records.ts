@@ -1,20 +1,21 @@
+// Applies a mapping to the records of a file. It infers nothing, and only notes what the mapping left open.
 import { isPlainObject } from '../canonical.ts';
-import { READS, UPDATES } from '../proposals/cell-roles.ts';
-import { type Instant, isNearStart, nanosBetween, TimeParser, type TimeUnit } from './clock.ts';
-import { DURATION_FIELDS, DurationField, type Span, takeTurns } from './durations.ts';
 import { isEtcdOperation } from '../formats/etcd/requests.ts';
 import { EtcdTransactions } from '../formats/etcd/transactions.ts';
 import type { RecordSink, TableOptions } from '../formats/format.ts';
 import { HistoryError, locate, show } from '../history-error.ts';
 import { mayBeNote } from '../notes.ts';
 import { isTransaction } from '../operation.ts';
-import { isNoError, RecordOutcomes } from './record-outcomes.ts';
 import { LIST_OF, PAYMENT_FIELDS } from '../payment-names.ts';
-import { StoredCharges } from './stored-charges.ts';
-import { EXPECTED, FIELDS, type ForeignNames, PaymentRenamer, renameFields, UnusedNames } from './rename-fields.ts';
 import type { Fields } from '../text/values.ts';
 import { orderEvents, type TimedEvent } from '../time-order.ts';
-import { isUnread, UnreadFields } from '../proposals/unread-fields.ts';
+import { type Instant, isNearStart, nanosBetween, TimeParser } from './clock.ts';
+import { DURATION_FIELDS, DurationField, spanOnTicks, takeTurns } from './durations.ts';
+import { EXPECTED, type ForeignNames, READS } from './mapping.ts';
+import { callOfRow } from './payment-rows.ts';
+import { interpretKeyValue, PORCUPINE_FIELDS } from './porcupine.ts';
+import { isNoError, RecordOutcomes } from './record-outcomes.ts';
+import { PaymentRenamer, renameFields, UnusedNames } from './rename-fields.ts';
 
 /** Porcupine can't represent pending calls, so its users give them a huge return time instead. */
 const NEVER = 2n ** 62n;
@@ -23,37 +24,8 @@ const WRITES: readonly unknown[] = ['write', 'put', 'swap'];
 
 const COMPLETIONS: readonly unknown[] = ['ok', 'fail', 'info'];
 
-/** Fields of Porcupine's struct `Operation`, as Go writes it. */
-const PORCUPINE_FIELDS: ReadonlyMap<string, string> = new Map([
-  ['ClientId', 'process'],
-  ['Input.op', 'f'],
-  ['Input.Op', 'f'],
-  ['Input.key', 'key'],
-  ['Input.Key', 'key'],
-  ['Input.value', 'value'],
-  ['Input.Value', 'value'],
-  ['Call', 'call'],
-  ['Return', 'return'],
-  ['Output', 'result'],
-]);
-
-const VERSIONED_OPERATIONS: ReadonlyMap<string, string> = new Map([
-  ...['0', 'get', 'read'].map((name) => [name, 'get'] as const),
-  ...['1', 'put', 'write'].map((name) => [name, 'put-if-version'] as const),
-]);
-
-const NO_ERROR: readonly unknown[] = [undefined, null, '', 'OK'];
-const DEFINITE_ERRORS: readonly unknown[] = ['ErrVersion', 'ErrNoKey'];
-
 /** How to convert the records of a file. */
 export interface Conversion extends TableOptions {
-  /** The unit of numeric times. Default: inferred from the first times of the file. */
-  readonly timeUnit?: TimeUnit;
-  /**
-   * True sorts the operations by time, as several concatenated logs require. False declares that they happened in the
-   * order of the file, whatever their times say. By default, that order is a guess.
-   */
-  readonly sorted?: boolean;
   /**
    * Lets one client's operations overlap or have equal times. Only for checks that depend on real time alone, with
    * files that are sorted or have one record per operation. Default: false.
@@ -65,16 +37,17 @@ export interface Conversion extends TableOptions {
   readonly onlyOperation?: string;
 }
 
-/** How the only time of each call was read. */
-export interface Stamps {
-  readonly field: 'call' | 'return';
-  /** The records under the other reading, in order. Undefined if a client's calls would overlap only in that one. */
-  readonly otherwise: (() => readonly Fields[]) | undefined;
+/** Sees each record as the file has it, for the proposals. */
+export interface RecordObserver {
+  add(record: Fields, renamed: Fields): void;
+  addSkipped(record: Fields, line: number): void;
 }
 
+/** A call that has one time and a duration. */
 interface StampedCall {
   readonly record: Fields;
   readonly line: number;
+  readonly field: string;
   readonly at: bigint;
   readonly nanos: bigint;
 }
@@ -91,17 +64,15 @@ export class ForeignRecords {
    */
   hasRealTime = true;
   readonly outcomes: RecordOutcomes;
-  readonly unread: UnreadFields;
-  readonly charges: StoredCharges = new StoredCharges();
-  /** See `inTimeOrder`. */
-  readonly early: Map<number, number> = new Map();
-  /** Set if the records have one time and a duration, and nothing declares whether that time is the start or the end. */
-  stamps: Stamps | undefined;
+  /** Whether a record had an earlier time than the first one. */
+  hasEarlyTimes = false;
+  hasPaymentRows = false;
+  /** The field of a call's only time, if it was read as the end because the mapping does not say. */
+  stamp: string | undefined;
+  readonly #observer: RecordObserver | undefined;
   readonly #options: Conversion;
   readonly #duration: DurationField | undefined;
   readonly #hasExpected: boolean;
-  readonly #displacesResult: boolean;
-  /** The calls that have such a time. */
   readonly #stamped: StampedCall[] = [];
   readonly #sink: RecordSink;
   readonly #names: ForeignNames;
@@ -117,7 +88,6 @@ export class ForeignRecords {
   readonly #events: TimedEvent[] = [];
   #first: Instant | undefined;
   #clients = 0;
-  #passed = 0;
   /** The first record that was skipped. */
   #remark: { readonly record: Fields; readonly line: number } | undefined;
   #hasOperations = false;
@@ -127,12 +97,12 @@ export class ForeignRecords {
   /** Whether some argument is a document such as `{ value: 3 }`. A result of that form is then no wrapper. */
   #hasValueDocuments = false;
 
-  constructor(sink: RecordSink, options: Conversion) {
+  constructor(sink: RecordSink, options: Conversion, observer?: RecordObserver) {
     const { names = {}, timeUnit = 'ns', sorted = false, isClientIrrelevant = false, definiteErrors = [] } = options;
     this.#options = options;
     this.#times = new TimeParser(timeUnit, options.dateOrder);
     this.outcomes = new RecordOutcomes(options, definiteErrors);
-    this.unread = new UnreadFields(this.outcomes.fields);
+    this.#observer = observer;
     this.#sink = sink;
     const ofRecords = [...(names.fields ?? [])].filter(([, ours]) => !PAYMENT_FIELDS.includes(ours));
     this.#names = { ...names, ...(names.fields && { fields: new Map(ofRecords) }) };
@@ -141,7 +111,6 @@ export class ForeignRecords {
     const duration = ofRecords.find(([, ours]) => DURATION_FIELDS.includes(ours));
     this.#duration = duration && new DurationField(...duration);
     this.#hasExpected = ofRecords.some(([, ours]) => ours === EXPECTED);
-    this.#displacesResult = names.fields?.has('result') === false && ofRecords.some(([, ours]) => ours === 'result');
     this.#sorted = sorted;
     this.#isClientIrrelevant = isClientIrrelevant;
   }
@@ -151,20 +120,26 @@ export class ForeignRecords {
     if (!isPlainObject(given)) return this.#sink(given, line);
     this.#hasRecords = true;
     if (isEtcdOperation(given)) return this.#etcd.push(given, line);
-    let record = this.#rename(given, line);
-    if (isLogMessage(given, record, this.#hasOperations)) {
+    let record = this.#rename(given);
+    const mayBeMessage = record['f'] === undefined && (given['msg'] ?? given['message']) !== undefined;
+    const isRow = this.#payments.isRow(record) || (this.#options.rows !== undefined && !mayBeMessage);
+    if (!isRow && isLogMessage(given, record, this.#hasOperations)) {
       this.#remark ??= { record, line };
+      this.#observer?.addSkipped(given, line);
       return this.#options.onRemark?.(line);
     }
-    const { onlyOperation } = this.#options;
-    if (onlyOperation !== undefined && !('f' in record) && record['process'] !== 'nemesis')
-      record = { ...record, f: onlyOperation };
+    const f = isRow ? 'charge' : this.#options.onlyOperation;
+    if (f !== undefined && record['f'] === undefined && record['process'] !== 'nemesis') record = { ...record, f };
+    record = this.#interpret(given, record, isRow);
+    if (isRow) {
+      this.hasPaymentRows = this.#hasOperations = true;
+      return callOfRow(record, line).forEach((entry) => this.#sink(entry, line));
+    }
     if (this.#duration !== undefined) return this.#pushWithDuration(record, line, this.#duration);
-    if ('result' in record && !('call' in record)) record = this.#asCompletion(record);
+    if ('result' in record && !('call' in record)) record = asCompletion(record);
     // Without invocations, the position of a line means nothing. Transactions are too many to hold, and need no order.
     if (!this.#hasOperations && isTimedCompletion(record)) this.#sorted = this.#options.sorted ?? true;
     this.#hasOperations = true;
-    this.unread.add(record);
     if (isCompleteCall(record)) this.#events.push(...this.#splitCall(record, line));
     else if (this.#sorted) this.#events.push({ record, line, at: this.#instantOf(record) });
     else this.#pass(this.#timed(record), line);
@@ -193,15 +168,14 @@ export class ForeignRecords {
   finish(): void {
     if (this.#remark !== undefined && !this.#hasOperations) this.#sink(this.#remark.record, this.#remark.line);
     if (this.#hasRecords) this.#unused.refuse(this.#payments.unused);
-    if (this.#stamped.length > 0) this.#placeStamped();
-    for (const { record, line, at } of this.charges.lists(this.#events)) this.#events.push({ record, line, at });
+    if (this.#stamped.length > 0) this.#placeStamped(this.#duration!);
     for (const { record, line } of this.#etcd.finish())
       try {
         this.#events.push(...this.#splitCall(record, line));
       } catch (error) {
         throw locate(error, { line });
       }
-    const events = orderEvents(this.#events, this.#isClientIrrelevant);
+    const events = orderEvents(this.#onCommonTicks(), this.#isClientIrrelevant);
     this.#first = events[0]?.at ?? this.#first;
     const isReordered = events.some(
       ({ record }, i) => Number(record['index']) <= Number(events[i - 1]?.record['index']),
@@ -214,38 +188,42 @@ export class ForeignRecords {
     }
   }
 
-  #rename(given: Fields, line: number): Fields {
-    const { words } = this.#names;
+  /** Gives a record our names. Returns the same object if it has them already. */
+  #rename(given: Fields): Fields {
+    const { ignoreFields } = this.#options;
     const known = fieldNamesOf(given, this.#names);
-    const isTranslated = words !== undefined || known !== undefined;
+    const isTranslated = this.#names.words !== undefined || known !== undefined;
     this.#unused.noteRecord(given);
-    if (!isTranslated && isType(given['type']) && this.#options.ignoreFields === undefined)
-      return 'value' in given ? given : this.#payments.rename(given, false);
+    if (!isTranslated && isType(given['type']) && ignoreFields === undefined) return given;
     const renamed = known === undefined ? { ...given } : renameFields(given, known);
-    // Beside a field that is mapped to `result`, words in a field of that name say how the call ended.
-    if (this.#displacesResult && typeof given['result'] === 'string') {
-      renamed['outcome'] ??= given['result'];
-      if (renamed['result'] === given['result']) delete renamed['result'];
-    }
     if (isTranslated) this.#translate(renamed);
-    if (known === PORCUPINE_FIELDS) return interpretKeyValue(renamed);
-    const isStored = this.#payments.isStoredCharge(renamed);
-    if (isStored) this.charges.complete(renamed, line);
-    // A type that the user has called `ok` may only mean that a reply came.
-    const isStated = isType(renamed['type']) && (renamed['type'] !== 'ok' || words === undefined);
-    if (!isStated) this.outcomes.read(renamed);
-    if (isTranslated && renamed['type'] === 'ok') renamed['type'] = this.outcomes.ofError(renamed['error']);
-    const record = 'value' in given && !isTranslated ? renamed : this.#payments.rename(renamed, isStored);
-    return this.#options.ignoreFields?.reduce((rest, name) => this.#without(rest, name), record) ?? record;
+    return renamed;
   }
 
-  /** The checks of payments leave out ignored fields by themselves, and refuse a name that no payment has. */
-  #without(record: Fields, name: string): Fields {
-    const { [name]: ignored, ...rest } = record;
-    const { value } = record;
-    if (!Object.hasOwn(LIST_OF, String(record['f']))) return rest;
-    this.#unused.allowIgnored();
-    return ignored === undefined || !isPlainObject(value) ? rest : { ...rest, value: { ...value, [name]: ignored } };
+  /** Reads the outcome and the payment of a renamed record. */
+  #interpret(given: Fields, renamed: Fields, isRow: boolean): Fields {
+    const { ignoreFields = [], rows } = this.#options;
+    let record = renamed;
+    // The checks of payments leave out ignored fields by themselves, and refuse a name that no payment has.
+    const isPayment = ignoreFields.length > 0 && !isRow && Object.hasOwn(LIST_OF, String(record['f']));
+    if (isPayment) this.#unused.allowIgnored();
+    else for (const name of ignoreFields) record = omit(record, name);
+    const isPorcupines = fieldNamesOf(given, this.#names) === PORCUPINE_FIELDS;
+    if (!isPorcupines) this.#observer?.add(given, record);
+    if (record === given) return 'value' in given ? given : this.#payments.rename(given, false);
+    if (isPorcupines) record = interpretKeyValue(record);
+    const { type } = record;
+    const completion = record as Record<string, unknown>;
+    if (type === undefined && 'call' in record) completion['return'] ??= null;
+    if (type !== 'invoke' && !this.#isStated(type)) this.outcomes.read(completion);
+    const isPlain = 'value' in given && this.#options.names === undefined;
+    if (!isPlain) record = this.#payments.rename(record, rows === 'charges');
+    return isPayment ? ignoreFields.reduce(movedIntoValue, record) : record;
+  }
+
+  /** An `ok` may only mean that a reply came, but `fail` and `info` are Jepsen's. */
+  #isStated(type: unknown): boolean {
+    return (type === 'fail' || type === 'info') && this.#names.words?.has(type) !== true;
   }
 
   #translate(renamed: Record<string, unknown>): void {
@@ -253,7 +231,9 @@ export class ForeignRecords {
     for (const name of ['type', 'f']) {
       const word = renamed[name];
       if (word === undefined || word === null) continue;
-      renamed[name] = this.#unused.translate(word);
+      const ours = this.#unused.translate(word);
+      // The outcomes translate their own words.
+      if (name === 'f' || ours === 'invoke') renamed[name] = ours;
     }
     if (renamed['type'] === 'invoke') this.#invoked.set(renamed['process'], renamed);
     else {
@@ -278,21 +258,9 @@ export class ForeignRecords {
     }
   }
 
-  /** A record with a result is a completion, and that of a read has the result as its value. */
-  #asCompletion(record: Fields): Fields {
-    const { result, ...rest } = record;
-    const isRead = READS.test(String(record['f'])) && (record['value'] ?? null) === null;
-    const completion = isRead ? { ...rest, value: result } : record;
-    // Ids that were handed out need no outcome.
-    return record['f'] === 'generate' && this.#displacesResult && (result ?? null) !== null
-      ? { type: 'ok', ...completion }
-      : completion;
-  }
-
   #pushWithDuration(given: Fields, line: number, duration: DurationField): void {
     const { [duration.field]: length, call, return: end, time: _, ...record } = given;
     this.#hasOperations = true;
-    this.unread.add({ ...record, call });
     if (record['type'] === 'invoke' || (isTime(call) && isTime(end)))
       throw new HistoryError('a duration needs one record for each call, with one time', { field: duration.name });
     // Without a duration, a call may not have returned, and only its start can have been stamped.
@@ -302,30 +270,29 @@ export class ForeignRecords {
     const at = BigInt(this.#times.parse(given[field], field));
     if (isOpen && field !== 'call' && (record['type'] ?? 'ok') === 'ok' && isNoError(record['error']))
       throw new HistoryError('is missing, so the start of the call is unknown', { field: duration.name });
-    const stamped = {
-      record: isOpen && record['type'] !== 'fail' ? { ...record, type: 'info' } : record,
-      line,
-      at,
-      nanos,
-    };
-    if (field === 'time') this.#stamped.push(stamped);
-    else this.#events.push(...this.#eventsOf(stamped.record, line, spanOf(stamped, field)));
+    const ended = isOpen && record['type'] !== 'fail' ? { ...record, type: 'info' } : record;
+    this.#stamped.push({ record: ended, line, field, at, nanos });
   }
 
-  /** Loggers stamp the end of a call, so that is the reading unless only the other one lets the clients take turns. */
-  #placeStamped(): void {
-    const named = this.#stamped.filter(({ record }) => record['process'] !== undefined);
-    const fits = (field: Stamps['field']): boolean => takeTurns(named.map((call) => spanOf(call, field)));
-    const eventsAs = (field: Stamps['field']): readonly TimedEvent[] =>
-      this.#stamped.flatMap((call) => this.#eventsOf(call.record, call.line, spanOf(call, field)));
-    const [fitsStart, fitsEnd] = [fits('call'), fits('return')];
-    const field = fitsStart && !fitsEnd ? 'call' : 'return';
-    const asStarts = (): readonly Fields[] => {
-      const events = orderEvents(eventsAs('call'), this.#isClientIrrelevant);
-      return events.map((event) => ({ ...this.#recordOf(event, events[0]!.at), index: undefined }));
-    };
-    this.stamps = { field, otherwise: fitsStart === fitsEnd ? asStarts : undefined };
-    for (const event of eventsAs(field)) this.#events.push(event);
+  /** Loggers stamp the end of a call, so that is how a plain `time` is read. */
+  #placeStamped(duration: DurationField): void {
+    const { field } = this.#stamped[0]!;
+    if (field === 'time') this.stamp = [...this.#names.fields!].find(([, ours]) => ours === field)?.[0] ?? field;
+    const step = this.#times.stepOf(field);
+    // A duration may have been cut to its last digit too.
+    const cut = BigInt(Number.isFinite(duration.step) ? duration.step - 1 : 0);
+    const spans = this.#stamped.map(({ record, at, nanos, field: own }) =>
+      spanOnTicks(record['process'], at, nanos + cut, step, own === 'call'),
+    );
+    takeTurns(spans, 2n * step + cut, field === 'call');
+    this.#stamped.forEach(({ record, line }, i) => this.#events.push(...this.#eventsOf(record, line, spans[i]!)));
+  }
+
+  /** If the times of returns have fewer digits than those of calls, only these digits can order the two. */
+  #onCommonTicks(): readonly TimedEvent[] {
+    const step = this.#times.stepOf('return');
+    if (this.#duration !== undefined || step <= this.#times.stepOf('call')) return this.#events;
+    return this.#events.map((event) => ({ ...event, at: BigInt(event.at) - (BigInt(event.at) % step) }));
   }
 
   #recordOf({ record, at, mayBeWrapped }: TimedEvent, first: Instant): Record<string, unknown> {
@@ -338,7 +305,7 @@ export class ForeignRecords {
     const { call, return: end } = record;
     const from = this.#times.parse(call, 'call');
     const to = isTime(end) ? this.#times.parse(end, 'return') : undefined;
-    if (to !== undefined && to < from)
+    if (to !== undefined && to < from && BigInt(from) - BigInt(to) >= this.#times.stepOf('return'))
       throw new HistoryError(`${show(end)} is before the call at ${show(call)}; expected null if it never returned`, {
         field: 'return',
       });
@@ -352,7 +319,7 @@ export class ForeignRecords {
     { from, to }: { from: Instant; to: Instant | undefined },
   ): readonly TimedEvent[] {
     const { call: _, return: __, result, type, value = null, ...rest }: Record<string, unknown> = record;
-    const outcome = type === undefined ? this.outcomes.ofError(rest['error']) : type;
+    const outcome = type ?? 'ok';
     const isOpen = to === undefined;
     // Other operations repeat their argument if they have no result, but a write may return a previous value of null.
     const isPrevious =
@@ -383,13 +350,12 @@ export class ForeignRecords {
     // Times that count from the start of the run stay unchanged.
     this.#first ??= isNearStart(at) ? 0 : at;
     if (this.#first === 0 && typeof at === 'number' && at >= 0) return record;
-    if (at < this.#first) this.early.set(this.#passed, -nanosBetween(at, this.#first));
+    if (at < this.#first) this.hasEarlyTimes = true;
     return { ...record, time: nanosBetween(this.#first, at) };
   }
 
   /** Passes a record on. Adds the invocation if the file has none. */
   #pass(record: Fields, line: number): void {
-    this.#passed++;
     // A large integer is a client name, as in `Intake`.
     const isNamed = typeof record['process'] === 'string' || typeof record['process'] === 'bigint';
     const isClient = !isNamed || record['type'] !== 'info';
@@ -413,9 +379,22 @@ export class ForeignRecords {
   }
 }
 
-function spanOf({ record, at, nanos }: StampedCall, field: Stamps['field']): Span {
-  const from = field === 'call' ? at : at - nanos;
-  return { process: record['process'], from, to: from + nanos };
+function movedIntoValue(record: Fields, name: string): Fields {
+  const { [name]: ignored, ...rest } = record;
+  const { value } = record;
+  return ignored === undefined || !isPlainObject(value) ? rest : { ...rest, value: { ...value, [name]: ignored } };
+}
+
+function omit(record: Fields, name: string): Fields {
+  const { [name]: _, ...rest } = record;
+  return rest;
+}
+
+/** A record with a result is a completion, and that of a read has the result as its value. */
+function asCompletion(record: Fields): Fields {
+  const { result, ...rest } = record;
+  const isRead = READS.test(String(record['f'])) && (record['value'] ?? null) === null;
+  return isRead ? { ...rest, value: result } : record;
 }
 
 function isType(word: unknown): boolean {
@@ -428,10 +407,14 @@ function isType(word: unknown): boolean {
  * @param record the record after renaming
  */
 export function isLogMessage(given: Fields, record: Fields, hasStarted: boolean): boolean {
-  const isOperation =
-    (record['f'] ?? record['value'] ?? record['key'] ?? record['call'] ?? record['result']) !== undefined;
-  if (isOperation || isType(record['type'])) return false;
-  return !hasStarted || 'msg' in given || 'message' in given;
+  if ((record['value'] ?? record['key'] ?? record['result']) !== undefined) return false;
+  const message = given['msg'] ?? given['message'];
+  const hasLength = isTime(record['call']) && isTime(record['return']);
+  if (hasLength || isType(record['type'])) return false;
+  if (record['f'] === undefined) return message !== undefined || (!hasStarted && record['call'] === undefined);
+  // If the message is what names the operation, a record that has nothing else of a call is only a message.
+  const isNamedByMessage = message !== undefined && (record['msg'] ?? record['message']) === undefined;
+  return isNamedByMessage && ['type', ...DURATION_FIELDS].every((field) => record[field] === undefined);
 }
 
 function isTimedCompletion(record: Fields): boolean {
@@ -446,39 +429,6 @@ function isCompleteCall(record: object): boolean {
 
 export function fieldNamesOf(record: object, { fields }: ForeignNames): ReadonlyMap<string, string> | undefined {
   return fields ?? ('ClientId' in record && 'Call' in record ? PORCUPINE_FIELDS : undefined);
-}
-
-/**
- * Interprets the `Version` and `Err` fields of MIT 6.5840's key-value models. A record whose input has a version
- * becomes a `versioned-key-value` operation. Its put is renamed to `put-if-version`, so that no spec can mistake it for
- * an unconditional put. Errors other than `ErrVersion` and `ErrNoKey`, such as `ErrMaybe`, mean that the outcome is
- * unknown.
- * @param record a Porcupine operation whose fields are already renamed
- */
-function interpretKeyValue(record: Fields): Fields {
-  const { Input: input, result: output, f } = record;
-  const expected = fieldOf(input, 'Version');
-  const error = fieldOf(output, 'Err');
-  const value = fieldOf(output, 'Value') ?? null;
-  const name = VERSIONED_OPERATIONS.get(String(f).toLowerCase());
-  const failure = NO_ERROR.includes(error) ? {} : { error, type: DEFINITE_ERRORS.includes(error) ? 'fail' : 'info' };
-  if (expected === undefined || name === undefined) {
-    const isValueAndError = error !== undefined && Object.keys(Object(output) as object).length === 2;
-    return isValueAndError && value !== null ? { ...record, ...failure, result: value } : { ...record, ...failure };
-  }
-  const call = { ...record, f: name, Input: Object.keys(input as Fields).length === 1 ? null : input };
-  if (name !== 'get') return { ...call, ...failure, value: [expected, record['value']], result: null };
-  const get = { ...call, value: null };
-  if (error === 'ErrNoKey') return { ...get, result: [0, null] };
-  if (!NO_ERROR.includes(error) || !isPlainObject(output)) return { ...get, ...failure, type: 'info', result: null };
-  const version = fieldOf(output, 'Version');
-  // Go strings can't be null, so a missing key is reported as an empty string at version 0.
-  return { ...get, result: [version, version === 0 && value === '' ? null : value] };
-}
-
-/** Looks up a struct field by its Go name, or by its lower-case JSON tag. */
-function fieldOf(struct: unknown, name: string): unknown {
-  return isPlainObject(struct) ? (struct[name] ?? struct[name.toLowerCase()]) : undefined;
 }
 
 /** Unwraps a result such as `{ value: 3 }`. */
@@ -509,28 +459,4 @@ export function timesOf(record: unknown, names: ForeignNames = {}): readonly unk
   const hasDuration = [...(fields?.values() ?? [])].some((ours) => DURATION_FIELDS.includes(ours));
   const times = hasDuration ? ['call', 'return', 'time'] : isCompleteCall(renamed) ? ['call', 'return'] : ['time'];
   return times.map((name) => renamed[name]).filter(isTime);
-}
-
-/** False if the first records of a file show that it needs no conversion, apart from its time unit. */
-export function mayBeForeign(records: readonly unknown[]): boolean {
-  const [firstTime] = records.flatMap((record) => timesOf(record));
-  if (firstTime !== undefined && !isNearStart(firstTime)) return true;
-  // A native history can begin with `info` records of servers or the nemesis, but not with a client's completion.
-  const first = records
-    .filter(isPlainObject)
-    .find(({ process, type }) => typeof process !== 'string' || type !== 'info');
-  // If no record has a value, another field may hold it.
-  const names = records.filter(isPlainObject).flatMap(Object.keys);
-  const hasWrites = records.some((record) => isPlainObject(record) && WRITES.includes(record['f']));
-  return (
-    first?.['type'] !== 'invoke' ||
-    records.some(mayHaveValueElsewhere) ||
-    (!names.includes('value') && (hasWrites || names.some((name) => !FIELDS.includes(name))))
-  );
-}
-
-function mayHaveValueElsewhere(record: unknown): boolean {
-  if (!isPlainObject(record) || (record['value'] ?? null) !== null) return false;
-  const needsValue = record['type'] === 'invoke' ? UPDATES : record['type'] === 'ok' ? READS : undefined;
-  return needsValue?.test(String(record['f'])) === true && ('result' in record || Object.keys(record).some(isUnread));
 }

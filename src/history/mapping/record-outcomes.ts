@@ -1,84 +1,166 @@
-// Finds out how a call ended, from a record that does not say `ok`, `fail` or `info`.
+// Finds out how a call ended, from a record that does not say `ok`, `fail` or `info`. In doubt, the outcome is unknown.
 import { isPlainObject } from '../canonical.ts';
 import { errorName, errorNames } from '../error-names.ts';
-import type { TableOptions } from '../formats/format.ts';
 import type { Outcome } from '../history.ts';
-import { stringifyJson } from '../json/exact-json.ts';
-import { type OutcomeField, outcomeFieldNamed, outcomeIn } from './outcome-words.ts';
+import { HistoryError, show } from '../history-error.ts';
+import { quotedFlag } from '../../support/shell-words.ts';
+import { FLAG_FIELDS, isUnanswered, type Mapping, meaningOf, OUTCOME_FIELDS, READS } from './mapping.ts';
+import { type WordMeaning, wordOf, yesOrNo } from './mapping.ts';
 
-/** The names of fields that may say why a call failed. */
-const EXPLAINS = /err|exception|reason|cause|message|msg|detail/i;
+/** A word can be renamed to this, to say that a read which ended with it found nothing. */
+export const ABSENT = 'absent';
+
+/** Begins a word that is renamed among the results, where the same text may also be a value. */
+export const IN_RESULT = 'result:';
+
+/** What one field says about a call. */
+interface Statement {
+  readonly meaning: WordMeaning | typeof ABSENT;
+  readonly word: string;
+}
+
+/** Of several statements, such as a `status` and a `success`, the later in this list counts. */
+const PRECEDENCE: readonly Statement['meaning'][] = ['ok', 'failed', 'fail', 'info', 'not-found', ABSENT];
 
 export class RecordOutcomes {
-  /** The fields that have given an outcome because of their names. */
-  readonly fields: Set<string> = new Set();
-  readonly #options: TableOptions;
+  /** The words that were read as `info` because the mapping leaves their meaning open. */
+  readonly unsure: Map<string, 'failed' | 'not-found'> = new Map();
+  /** Whether a read succeeded without a result, and the mapping does not say what that means. */
+  hasEmptyReads = false;
+  readonly #words: ReadonlyMap<string, string>;
+  readonly #hasResultWords: boolean;
   readonly #definiteErrors: readonly string[];
-  /** What the field that becomes `type` says, by its name in the file. */
-  readonly #typeField: OutcomeField;
+  /** A service knows whether a charge that it has stored was made. */
+  readonly #isStored: boolean;
 
-  constructor(options: TableOptions, definiteErrors: readonly string[]) {
-    const [typeName = 'type'] = [...(options.names?.fields ?? [])].find(([, ours]) => ours === 'type') ?? [];
-    this.#options = options;
+  constructor({ names, rows }: Mapping, definiteErrors: readonly string[]) {
+    this.#words = names?.words ?? new Map();
+    this.#hasResultWords = this.#words.keys().some((word) => word.startsWith(IN_RESULT));
     this.#definiteErrors = definiteErrors.map(errorName);
-    this.#typeField = outcomeFieldNamed(typeName) ?? (typeName === 'result' ? 'success' : 'status');
+    this.#isStored = rows === 'charges';
   }
 
-  /** Only a definite error means `fail`. Any other error leaves the outcome unknown. */
-  ofError(error: unknown): Outcome {
-    if (isNoError(error)) return 'ok';
-    return errorNames(error).some((name) => this.#definiteErrors.includes(name)) ? 'fail' : 'info';
-  }
-
-  /** Sets the type of a record from a usual word in it, or from fields with usual names, which it removes. */
+  /**
+   * Sets the type of a completion, and removes the other fields that gave it.
+   *
+   * @throws HistoryError for an unknown word
+   */
   read(record: Record<string, unknown>): void {
-    const { type, f } = record;
-    if ((type ?? 'ok') !== 'ok') {
-      const stated = outcomeIn(this.#typeField, type);
-      if (stated !== undefined) record['type'] = this.#settle(record, stated, type);
-      // A word such as `done` may only mean that a reply came.
-      if (record['type'] !== 'ok') return;
-    }
-    const { names, ignoreFields } = this.#options;
-    for (const name in record) {
-      const field = outcomeFieldNamed(name);
-      if (field === undefined || ignoreFields?.includes(name) === true) continue;
-      const content = record[name] ?? null;
-      const word = typeof content === 'string' ? content : stringifyJson(content);
-      const stated = outcomeIn(field, names?.words?.get(word) ?? content);
-      // The status of a payment has more meanings, such as `pending`, which its checks know.
-      const isOfPayment = (f === 'charge' || f === 'refund') && (names?.fields?.get(name) ?? name) === 'status';
-      if (stated === undefined || (isOfPayment && (stated !== 'info' || content === null))) continue;
-      delete record[name];
-      this.fields.add(name);
-      // Of several fields, such as `status` and `success`, the one that promises least counts.
-      if ((record['type'] ?? 'ok') === 'ok' || stated === 'info')
-        record['type'] = this.#settle(record, stated, content);
-    }
+    const isRead = READS.test(record['f'] as string);
+    const [ofFields, ofResult] = [this.#takeStatement(record), this.#takeResult(record)];
+    const stated = ofFields === undefined || ofFields.meaning === 'ok' ? (ofResult ?? ofFields) : ofFields;
+    const hasError = !isNoError(record['error']);
+    if (stated === undefined && !hasError && !('call' in record || 'result' in record || 'error' in record)) return;
+    const type = hasError || (stated && stated.meaning !== 'ok') ? this.#settle(record, stated, isRead) : 'ok';
+    record['type'] = type;
+    if (type !== 'ok' || hasError || !isRead || (record['result'] ?? record['value'] ?? null) !== null) return;
+    if (this.#words.get('null') === 'info') record['type'] = 'info';
+    this.hasEmptyReads ||= !this.#words.has('null') && stated?.meaning !== ABSENT;
   }
 
-  /** Weighs a stated outcome against the record's error. A word or a code stands in for a missing error. */
-  #settle(record: Record<string, unknown>, stated: Outcome, content: unknown): Outcome {
-    const ofError = this.ofError(record['error']);
-    if (stated === 'ok') return ofError;
-    if (ofError === 'ok' && typeof content !== 'boolean' && !isNoError(content)) record['error'] = content;
-    const isRefused =
-      stated === 'fail' && !Object.keys(record).some((name) => EXPLAINS.test(name) && isUnanswered(record[name]));
-    return isRefused || this.ofError(record['error']) === 'fail' ? 'fail' : 'info';
+  #takeStatement(record: Record<string, unknown>): Statement | undefined {
+    let strongest: Statement | undefined;
+    for (const field of OUTCOME_FIELDS) {
+      const cell = record[field];
+      if (cell === undefined) continue;
+      const statement = this.#statementIn(field, cell);
+      // The status of a payment has more meanings, such as `pending`, which its checks know.
+      const isOfPayment = field === 'status' && (record['f'] === 'charge' || record['f'] === 'refund');
+      if (isOfPayment && !isAboutCall(cell, statement)) continue;
+      if (statement === undefined) {
+        const advice = `To translate it, use ${quotedFlag('--rename', `${wordOf(cell)}=NAME`)}`;
+        const expected = field === 'type' ? 'a type; expected invoke, ok' : 'an outcome; expected ok';
+        throw new HistoryError(`${show(cell)} is not ${expected}, fail or info. ${advice}`, { field });
+      }
+      if (field !== 'type') delete record[field];
+      if (strongest === undefined || PRECEDENCE.indexOf(statement.meaning) > PRECEDENCE.indexOf(strongest.meaning))
+        strongest = statement;
+    }
+    return strongest;
   }
+
+  #statementIn(field: string, cell: unknown): Statement | undefined {
+    const word = wordOf(cell);
+    const isYesGood = FLAG_FIELDS.get(field);
+    // A call without a status may not have ended.
+    if (cell === null) return { meaning: isYesGood === false ? 'ok' : 'info', word };
+    if (isYesGood === undefined) return this.#renamed(word) ?? builtIn(word);
+    const answer = isYesGood ? yesOrNo(cell) : isFlagSet(cell);
+    if (answer === undefined) return this.#renamed(word) ?? builtIn(word);
+    return answer === isYesGood ? { meaning: 'ok', word } : (this.#renamed(word) ?? { meaning: 'failed', word });
+  }
+
+  /** A result is an outcome only if the user has renamed it to one. */
+  #takeResult(record: Record<string, unknown>): Statement | undefined {
+    const { result = null } = record;
+    if (!this.#hasResultWords || typeof result === 'object') return undefined;
+    const statement = this.#renamed(IN_RESULT + wordOf(result));
+    if (statement !== undefined) record['result'] = undefined;
+    return statement;
+  }
+
+  #renamed(word: string): Statement | undefined {
+    const ours = this.#words.get(word);
+    const meaning = ours === undefined || ours === ABSENT ? ours : meaningOf(ours);
+    return meaning && { meaning, word };
+  }
+
+  /** Weighs what the fields say against the error. A word or a code stands in for a missing error. */
+  #settle(record: Record<string, unknown>, stated: Statement | undefined, isRead: boolean): Outcome {
+    const given = isNoError(record['error']) ? undefined : record['error'];
+    const said = stated?.word.replace(IN_RESULT, '') ?? 'null';
+    if (given === undefined && yesOrNo(said) === undefined && said !== 'null')
+      record['error'] = /^\d+$/.test(said) ? Number(said) : said;
+    const labels = errorNames(record['error']);
+    if (labels.some((label) => this.#definiteErrors.includes(label))) return 'fail';
+
+    const { meaning, word } = given === undefined ? stated! : this.#withError(stated, wordOf(given), labels);
+    if (meaning === 'ok' || meaning === 'fail' || meaning === 'info') return meaning;
+    if (meaning === 'failed' ? this.#isStored : !isRead) return 'fail';
+    if (meaning === ABSENT) {
+      // The body of such a reply describes the error.
+      Object.assign(record, { value: null, result: undefined, error: undefined });
+      return 'ok';
+    }
+    // A read has no effect either way.
+    if (meaning === 'not-found' || !isRead || !/^(?:read|get)$/.test(String(record['f'])))
+      this.unsure.set(word, meaning);
+    return 'info';
+  }
+
+  #withError(stated: Statement | undefined, error: string, labels: readonly string[]): Statement {
+    const ofError = this.#renamed(error);
+    if (ofError !== undefined) return ofError;
+    if (stated?.meaning === ABSENT || stated?.meaning === 'not-found') return stated;
+    const meanings = labels.map(meaningOf);
+    if (meanings.includes('not-found') && stated?.meaning !== 'info') return { meaning: 'not-found', word: error };
+    const isOpen = isUnanswered(error) && !isUnanswered(stated?.word ?? '');
+    if (stated === undefined || stated.meaning === 'ok' || isOpen) return { meaning: 'info', word: error };
+    // A connection may be aborted too.
+    const isDefinite = meanings.includes('fail') && !labels.includes('aborted');
+    return stated.meaning === 'failed' && isDefinite ? { meaning: 'fail', word: error } : stated;
+  }
+}
+
+function builtIn(word: string): Statement | undefined {
+  const meaning = meaningOf(word);
+  return meaning && { meaning, word };
+}
+
+/** Whether the `status` of a payment is that of its call instead, as a timeout or an HTTP error is. */
+function isAboutCall(cell: unknown, statement: Statement | undefined): boolean {
+  if (cell === null || statement === undefined || statement.meaning === 'ok') return false;
+  return statement.meaning === 'info' || typeof cell === 'number';
+}
+
+/** In a field such as `failed` or `refunded`, a date or a reason is a yes too. */
+export function isFlagSet(cell: unknown): boolean {
+  return yesOrNo(cell) ?? !isNoError(cell);
 }
 
 /** Whether a field for errors says that there was none, as `errno: 0`, the SQLSTATE `00000` and `errors: []` do. */
 export function isNoError(error: unknown): boolean {
   if (error === undefined || error === null || error === false || error === 0) return true;
-  if (typeof error === 'string') return /^(?:0*|-|f|ok|success|none|null|nil|<nil>)$/i.test(error);
+  if (typeof error === 'string') return /^(?:0*|0\.0+|-|f|ok|success|none|null|nil|<nil>)$/i.test(error);
   return (Array.isArray(error) || isPlainObject(error)) && Object.values(error).every(isNoError);
-}
-
-/** Whether an error says that the client got no answer. A log may call that a failure, but the outcome is unknown. */
-function isUnanswered(error: unknown): boolean {
-  const text = typeof error === 'string' ? error : stringifyJson(error);
-  return /time[d ]*-?out|deadline|unknown|unavailable|reset|closed|lost|broken pipe|hang up|\bEOF\b|\b5\d\d\b/i.test(
-    text,
-  );
 }

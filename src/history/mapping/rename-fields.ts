@@ -1,50 +1,9 @@
+// Applies the names of a mapping to a record.
 import { isPlainObject, setOwn } from '../canonical.ts';
 import { HistoryError } from '../history-error.ts';
-import { stringifyJson } from '../json/exact-json.ts';
 import { LIST_OF, PAYMENT_FIELDS, REPLY_FIELDS, STATUSES } from '../payment-names.ts';
 import type { Fields } from '../text/values.ts';
-
-/** Maps the names used in a file to Jepsen's names. */
-export interface ForeignNames {
-  /**
-   * Names of fields. A dot selects a field of an object: `Input.op` → `f`. The fields of a payment, such as `amount`,
-   * are renamed in requests, replies and listed rows.
-   */
-  readonly fields?: ReadonlyMap<string, string>;
-  /** Values of `type` and `f`, and of a payment's `status`: `call` → `invoke`, `put` → `write`. */
-  readonly words?: ReadonlyMap<string, string>;
-}
-
-/**
- * The fields that can be rename targets: an operation's fields, the two times and the result for records that combine
- * call and return, a store's timestamps, and the fields of a payment.
- */
-export const FIELDS: readonly string[] = [
-  'index',
-  'time',
-  'process',
-  'type',
-  'f',
-  'key',
-  'value',
-  'error',
-  'node',
-  'final?',
-  'call',
-  'return',
-  'result',
-  'commitTimestamp',
-  'readTimestamp',
-  'startTimestamp',
-  'storeTimestamp',
-  ...PAYMENT_FIELDS,
-];
-
-/** The target for the value that a `cas` compares with. A field of this name means nothing unless it is mapped. */
-export const EXPECTED = 'expected';
-
-/** Begins a target that is a field of the value, such as `value.amount`. */
-export const IN_VALUE = 'value.';
+import { FIELDS, FLAG_FIELDS, type ForeignNames, IN_VALUE, meaningOf, wordOf, yesOrNo } from './mapping.ts';
 
 /** @param fields maps each path, whose names are separated by dots, to its new name */
 export function renameFields(record: Fields, fields: ReadonlyMap<string, string>): Record<string, unknown> {
@@ -57,6 +16,8 @@ export function renameFields(record: Fields, fields: ReadonlyMap<string, string>
   for (const [theirs, ours] of fields) {
     const value = fieldAt(record, theirs);
     if (value === undefined) continue;
+    // Of several columns that say yes or no, one that denies the success counts.
+    if (FLAG_FIELDS.has(ours) && (renamed[ours] ?? null) !== null && yesOrNo(value) === FLAG_FIELDS.get(ours)) continue;
     // Several columns may give one field, each for its own operations.
     if (!ours.startsWith(IN_VALUE)) setOwn(renamed, ours, value ?? renamed[ours] ?? null);
     else if (value !== null) parts.push([ours.slice(IN_VALUE.length), value]);
@@ -88,7 +49,7 @@ function withoutRenamed(field: unknown, path: string, fields: ReadonlyMap<string
 }
 
 /** Any other word for a type or a status is refused, so a misspelt name for one of these can't go unnoticed. */
-const CLOSED_WORDS: readonly string[] = ['invoke', 'ok', 'fail', 'info', ...STATUSES];
+const CLOSED_WORDS: readonly string[] = ['invoke', 'absent', 'value', ...STATUSES];
 
 /** Finds the names to be translated that a file never uses. They may be misspelt, and then change the verdict. */
 export class UnusedNames {
@@ -105,7 +66,7 @@ export class UnusedNames {
     this.#all = names;
     this.#fields = new Map(names.fields);
     this.#words = new Set(
-      [...(names.words ?? [])].flatMap(([word, ours]) => (CLOSED_WORDS.includes(ours) ? [] : word)),
+      [...(names.words ?? [])].flatMap(([word, ours]) => (CLOSED_WORDS.includes(ours) || meaningOf(ours) ? [] : word)),
     );
   }
 
@@ -126,7 +87,7 @@ export class UnusedNames {
 
   /** Translates a word, or returns it unchanged. */
   translate(word: unknown): unknown {
-    const text = typeof word === 'string' ? word : stringifyJson(word);
+    const text = wordOf(word);
     this.#words.delete(text);
     return this.#all.words?.get(text) ?? word;
   }
@@ -150,8 +111,6 @@ export class UnusedNames {
 
 const MAX_SUGGESTED = 12;
 
-const LIKE_OPERATION = /^(?:charge|refund|pay|list.?(?:charges|refunds)?)$/i;
-
 /** The fields of a record that hold payments. */
 const PARTS: readonly string[] = ['value', 'result'];
 
@@ -174,24 +133,25 @@ export class PaymentRenamer {
     const ofPayments = [...fields].filter(([, ours]) => PAYMENT_FIELDS.includes(ours));
     this.#fields = new Map(ofPayments.map(([theirs, ours]) => [inPayment(theirs), ours]));
     // An `id` is more likely that of the row.
-    const ownNames = PAYMENT_FIELDS.filter((name) => name !== 'id' && ofPayments.every((pair) => !pair.includes(name)));
+    const ownNames = PAYMENT_FIELDS.filter(
+      (name) => name !== 'id' && name !== 'refunded' && ofPayments.every((pair) => !pair.includes(name)),
+    );
     this.#ofFlatRecords = new Map([...ownNames.map((name) => [name, name] as const), ...this.#fields]);
     this.#words = words;
     this.unused = new Set(this.#fields.keys());
   }
 
-  /** Whether a record is a row of a table of payments, which names no operation. */
-  isStoredCharge(record: Fields): boolean {
+  /** Whether a record has the fields of a payment, but names no operation, as a row of a table of payments does. */
+  isRow(record: Fields): boolean {
     if ((record['f'] ?? record['value']) !== undefined) return false;
-    // An operation may be in a column that has not been mapped.
-    if (Object.values(record).some((cell) => typeof cell === 'string' && LIKE_OPERATION.test(cell))) return false;
-    const present = [...this.#ofFlatRecords].flatMap(([theirs, ours]) => (theirs in record ? ours : []));
-    return present.includes('amount') && present.includes('account');
+    return [...this.#ofFlatRecords].some(
+      ([theirs, ours]) => /^(?:amount|order|idempotencyKey)$/.test(ours) && theirs in record,
+    );
   }
 
   /**
    * @param record a record whose own fields are already renamed
-   * @param isStored whether the record is the payment itself, so that its `id` is the payment's
+   * @param isStored whether the record is a stored charge, so that its `id` and `refunded` are the payment's
    */
   rename(record: Fields, isStored: boolean): Fields {
     const { f, type } = record;
@@ -199,7 +159,8 @@ export class PaymentRenamer {
     if (!isList && f !== 'charge' && f !== 'refund') return record;
     // A flat log has the fields of the payment next to those of the operation.
     const paths = [...((record['value'] ?? null) === null ? this.#ofFlatRecords : this.#fields)];
-    if (isStored && paths.every((pair) => !pair.includes('id'))) paths.push(['id', 'id']);
+    for (const name of isStored ? ['id', 'refunded'] : [])
+      if (paths.every((pair) => !pair.includes(name))) paths.push([name, name]);
     const flat = paths.filter(([theirs]) => {
       const value = fieldAt(record, theirs);
       return value !== undefined && typeof value !== 'object' && theirs !== 'type';

@@ -136,6 +136,7 @@ export const CATALOGUE: readonly CatalogueEntry[] = [
       'provider',
       'keysPerAccount',
       'oneChargePerOrder',
+      'rows',
       'ignoreFields',
       ...FINAL_READ_OPTIONS,
     ],

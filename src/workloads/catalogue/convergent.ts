@@ -247,7 +247,7 @@ function checkAgreement(history: History, settings: ConvergenceOptions, isCache:
   const others = updates.filter((f) => f !== 'write');
   return withAssumptions(
     withHints(verdict, hints),
-    others.length === 0 ? [] : [assume.declared(`these operations are updates: ${others.join(', ')}`)],
+    others.length === 0 ? [] : [assume.implied(`these operations are updates: ${others.join(', ')}`)],
   );
 }
 
@@ -294,7 +294,7 @@ function valueGuarantees({ conflicts: stated, unordered, ...options }: Convergen
       }
       const implied = `the rule for conflicts is ${conflicts}. State another with --conflicts (\`conflicts\`), or "unknown" if the updates mean something else`;
       if (isFitting || judge(conflicts).verdict !== 'violated')
-        return withAssumptions(verdict, [assume.declared(implied)]);
+        return withAssumptions(verdict, [assume.implied(implied)]);
     }
     const { transactions, updates } = history.view(classify);
     const operations = withTransactions(

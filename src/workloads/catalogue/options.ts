@@ -3,6 +3,7 @@ import { LINEARIZABILITY_OPTIONS } from '../../checkers/linearizability/check-li
 import { REENTRY_MODES } from '../../checkers/leases/lease-spec.ts';
 import { SESSION_GUARANTEES } from '../../checkers/sessions/check-session-guarantees.ts';
 import { STALENESS_BOUND } from '../../checkers/staleness/check-staleness.ts';
+import { PAYMENT_ROWS } from '../../history/payment-names.ts';
 import { checkOptions, is, type OptionRule } from '../../support/options.ts';
 
 /** An option has one meaning in all workloads that take it. */
@@ -41,6 +42,7 @@ const RULES: Readonly<Record<string, OptionRule>> = {
   readPercent: is.percent,
   reentry: is.oneOf(REENTRY_MODES),
   retryPercent: is.percent,
+  rows: is.oneOf(PAYMENT_ROWS),
   skewPercent: is.percent,
   toleranceMillis: is.wholeNumber,
   total: is.anything,

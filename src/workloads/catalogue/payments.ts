@@ -1,6 +1,6 @@
 import { FINAL_READ_OPTIONS } from '../../checkers/core/operations/final-reads.ts';
-import { type PaymentDesign, paymentGuarantees } from '../../checkers/payments/payment-guarantees.ts';
-import { DECLINED, orderIn } from '../../checkers/payments/payment-values.ts';
+import { paymentGuarantees } from '../../checkers/payments/payment-guarantees.ts';
+import { DECLINED, orderIn, type PaymentDesign } from '../../checkers/payments/payment-values.ts';
 import { found, isFields, phrase, plainValue } from '../../history/text/values.ts';
 import { sorted } from '../copies.ts';
 import type { Workload } from '../workload.ts';
@@ -69,6 +69,7 @@ export function payments(options: PaymentsOptions = {}): Workload<PaymentCalls> 
     'keysPerAccount',
     'oneChargePerOrder',
     'ignoreFields',
+    'rows',
     ...FINAL_READ_OPTIONS,
   ]);
   const { accounts = 3, retryPercent = 40, conflictPercent = 0, provider = false, keysPerAccount = false } = options;

@@ -1,4 +1,3 @@
-import { assume } from '../../../history/assumption.ts';
 import { declarationsOf } from '../../../history/declarations.ts';
 import { annotatedHistory, History } from '../../../history/history.ts';
 import { HistoryError, show } from '../../../history/history-error.ts';
@@ -136,10 +135,12 @@ export function guaranteeResultOf(
   return { name, evidence, ...(parameters && { parameters }), ...(isRequired && { isRequired }), verdict: proven };
 }
 
+const KINDS: readonly unknown[] = ['declared', 'implied', 'guessed', 'unconfirmed'];
+
 /** @throws InvalidTestError if a check, possibly a user's, has described an assumption without saying what kind it is */
 function requireTypedAssumptions(name: string, verdict: Verdict): Verdict {
   const assumed: readonly unknown[] = ('assumed' in verdict && verdict.assumed) || [];
-  const untyped = assumed.find((one) => !Object.hasOwn(assume, Reflect.get(Object(one), 'kind') as string));
+  const untyped = assumed.find((one) => !KINDS.includes(Reflect.get(Object(one), 'kind')));
   if (untyped === undefined) return verdict;
   throw new InvalidTestError(
     `the checker for guarantee ${name} assumed ${show(untyped)}; expected the result of assume.declared(), assume.guessed() or assume.unconfirmed().`,

@@ -56,7 +56,7 @@ export function replicaUsedBy(operation: Invocation): unknown {
  */
 export function unreadWrites(what: string, advice: string, { allowUnreadWrites }: FinalReadOptions): Assumption {
   return allowUnreadWrites === true
-    ? assume.declared(`nothing was lost, although ${what}`)
+    ? assume.declaredBy({ allowUnreadWrites }, 'allowUnreadWrites', `nothing was lost, although ${what}`)[0]!
     : assume.unconfirmed(what, `${advice}, or add --allow-unread-writes (\`allowUnreadWrites\`)`);
 }
 
@@ -136,7 +136,8 @@ export class FinalReads<Read = Invocation> {
     if (last.length === 0 || inFinalPhase.length > 0) return check(readsIn(inFinalPhase));
 
     const verdict = check(readsIn(last));
-    if (this.#isDeclared) return withAssumptions(verdict, [assume.declared(LAST_ARE_FINAL)]);
+    const declared = assume.declaredBy({ lastReadsFinal: this.#isDeclared }, 'lastReadsFinal', LAST_ARE_FINAL);
+    if (declared.length > 0) return withAssumptions(verdict, declared);
     if (verdict.verdict !== 'violated') return verdict;
     // Report only the anomalies that are certain.
     const otherwise = withoutThem();

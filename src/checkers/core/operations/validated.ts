@@ -90,7 +90,7 @@ class Validator {
   }
 
   annotate(verdict: Verdict): Verdict {
-    return withAssumptions(verdict, [...this.#unchecked].sort().map(describeUncheckedResult).map(assume.declared));
+    return withAssumptions(verdict, [...this.#unchecked].sort().map(describeUncheckedResult).map(assume.implied));
   }
 
   #complete(call: Invocation): void {

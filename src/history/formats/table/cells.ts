@@ -45,6 +45,19 @@ const MAX_EXACT_LENGTH = 16;
 /** An element of an array of PostgreSQL: in quotes, or up to the next comma or brace. */
 const ELEMENT_OR_BRACE = /"[^"\\]*(?:\\.[^"\\]*)*"|[^\s"{},:][^"{},]*|[{}]/gs;
 
+/** A text or a constant as Python prints it. */
+const PYTHON_TOKEN = /"(?:[^"\\]|\\.)*"|'((?:[^'\\]|\\.)*)'|\b(?:None|True|False)\b/gs;
+
+/** Rewrites a list or a dictionary that Python has printed, such as `['a', None]`, as JSON. */
+export function fromPython(cell: string): string {
+  if (!/^(?:\[.*(?:'|None|True|False)|\{'.*':)/s.test(cell)) return cell;
+  return cell.replace(PYTHON_TOKEN, (token, text: string | undefined) => {
+    if (text !== undefined)
+      return `"${text.replace(/\\.|"/gs, (one) => (one === '"' ? '\\"' : one === "\\'" ? "'" : one))}"`;
+    return token.startsWith('"') ? token : token === 'None' ? 'null' : token.toLowerCase();
+  });
+}
+
 /** A column with this many different cells is not worth remembering. */
 const MAX_WORDS = 12;
 
@@ -105,7 +118,7 @@ export class CellReader {
   #valueOf(cell: string): unknown {
     const { hasEmptyText, dateOrder } = this.#type;
     if (this.field === 'final?' && /^[tf01]$/.test(cell)) return /[t1]/.test(cell);
-    if (LIKE_JSON.test(cell)) return this.#collectionOf(cell);
+    if (LIKE_JSON.test(cell)) return this.#collectionOf(fromPython(cell), cell);
     if (PLAIN_WORD.test(cell)) return cell;
     if (!hasEmptyText && /^(?:|null|NULL|\\N)$/.test(cell)) return null;
     return this.#scalarOf(dateOrder === undefined ? cell : withYearFirst(cell, dateOrder));
@@ -136,12 +149,12 @@ export class CellReader {
     return isLong || this.field.endsWith('Timestamp') ? text : Number(text);
   }
 
-  #collectionOf(cell: string): unknown {
+  #collectionOf(cell: string, asWritten: string): unknown {
     const isArray = cell.startsWith('{') && !JSON_OBJECT.test(cell) && (this.#type.hasArrays || cell !== '{}');
     try {
       return isArray ? this.#arrayOf(cell) : parseJson(cell);
     } catch (error) {
-      if (!this.#type.requiresJson) return cell;
+      if (!this.#type.requiresJson) return asWritten;
       throw this.#error(`${show(cell)} is not JSON: ${(error as Error).message}`);
     }
   }

@@ -1,7 +1,7 @@
 // Finds out how a table is written: its delimiter, its header, and whether backslashes escape.
 import Papa from 'papaparse';
 import { HistoryError, show } from '../../history-error.ts';
-import { FIELDS } from '../../mapping/rename-fields.ts';
+import { FIELDS } from '../../mapping/mapping.ts';
 
 const DELIMITERS = [',', ';', '\t', '|'];
 

@@ -1,8 +1,8 @@
 // Reads tables as databases and spreadsheets export them: a header, and then one record in each row.
+import { OUTCOME_FIELDS } from '../../mapping/mapping.ts';
 import type { RecordSink, TableOptions } from '../format.ts';
 import { HistoryError } from '../../history-error.ts';
 import { decodeText, rejectLongOperation } from '../lines.ts';
-import { outcomeFieldNamed, outcomeOfWord } from '../../mapping/outcome-words.ts';
 import { CellReader } from './cells.ts';
 import { findDialect, findHeader, type Header } from './layout.ts';
 import { RowSplitter, type TableCell } from './split-rows.ts';
@@ -61,22 +61,10 @@ function prepare(
   if (survey.rows === 0 && !isWhole) return undefined;
 
   const columns = names.map((name, i) => new CellReader(name, fields[i]!, survey.typeOf(i, isWhole), delimiter));
-  const outcomes = fields.includes('type') ? 'none' : survey.outcomesInResults();
-  const [f = '', value = '', result = ''] = ['f', 'value', 'result'].map((field) => names[fields.indexOf(field)]);
   return new RowSplitter(header, dialect, (cells, line) => {
     const kind = kindOfRow(cells, names, fields);
     if (kind === 'remark') options.onRemark?.(line);
-    if (kind !== 'record') return;
-    const record = recordOf(cells, columns);
-    if (survey.hasCasBits && record[f] === 'cas' && typeof record[result] === 'number')
-      record[result] = record[result] === 1;
-    const outcome = outcomes === 'none' ? undefined : outcomeOfWord(record[result]);
-    // Beside other values, an `OK` that a read returns is a value too.
-    if (outcome !== undefined && (outcome !== 'ok' || outcomes === 'all' || record[value] !== undefined)) {
-      record['outcome'] ??= record[result];
-      record[result] = undefined;
-    }
-    sink(record, line);
+    if (kind === 'record') sink(recordOf(cells, columns), line);
   });
 }
 
@@ -119,5 +107,5 @@ function recordOf(cells: readonly TableCell[], columns: readonly CellReader[]): 
 
 /** These fields mean something by being there without a value: no return, no error, no previous value, and no outcome. */
 function isNullable({ field }: CellReader): boolean {
-  return field === 'return' || field === 'error' || field === 'result' || outcomeFieldNamed(field) !== undefined;
+  return field === 'return' || field === 'error' || field === 'result' || OUTCOME_FIELDS.includes(field);
 }

@@ -76,10 +76,10 @@ export class RowSplitter {
     if (cell.length > 0 && isPlain(cell.charCodeAt(0)) && isPlain(cell.charCodeAt(cell.length - 1))) return cell;
     // A database pads no cell.
     const text = this.#dialect.escaping === 'backslashes' ? cell.replace(/\r$/, '') : cell.trim();
-    if (text === 'null' || text === '\\N') return null;
+    if (text === '\\N') return null;
     if (this.#dialect.hasEscapedNull) return text;
     // R writes NA.
-    return text === '' || text === 'NULL' || (this.#quotesAllText && text === 'NA') ? null : text;
+    return text === '' || text === 'NULL' || text === 'null' || (this.#quotesAllText && text === 'NA') ? null : text;
   }
 }
 

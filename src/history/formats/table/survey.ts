@@ -1,13 +1,12 @@
 // A cell has no type, so a first pass over all rows gives one to each column.
 import { DateOrders } from '../../dates.ts';
 import type { TableOptions } from '../format.ts';
-import { outcomeOfWord } from '../../mapping/outcome-words.ts';
 import { BOOLEAN, type ColumnType, DECIMAL_COMMA, GROUPED, JSON_OBJECT, LIKE_JSON } from './cells.ts';
-import { countIn, NUMBER, PRICE, TIME_FIELDS } from './cells.ts';
+import { countIn, fromPython, NUMBER, PRICE, TIME_FIELDS } from './cells.ts';
 import type { TableCell } from './split-rows.ts';
 
 /** In these, a number keeps its meaning beside words, as a client's does beside `nemesis`. */
-const NEVER_TEXT = /^(?:index|time|call|return|process|type|f|error|node|final\?|amount|status|.*Timestamp)$/;
+const NEVER_TEXT = /^(?:index|time|call|return|process|type|f|error|node|final\?|amount|status|refunded|.*Timestamp)$/;
 
 /** Columns whose cells are compared with those of another column, and so must have its type. */
 const TYPED_LIKE: ReadonlyMap<string, string> = new Map([
@@ -22,17 +21,16 @@ const JSON_SCALAR = /(?:"([^"]*)"\s*:\s*)?(?:(-?\d[\d.]*)|"([^"]*)")/g;
 /** Tells JSON from a text such as `[draft] title` by its ends, which is quicker than parsing it. */
 const WHOLE_JSON = /^\s*(?:\[\s*(?:[-\d"[\]{]|null|true|false)(?:.*\])?|\{.*\}|"[^"]*")\s*$/s;
 
-/** The kinds of cells, as bits of a set. A letter is `t` or `f`, and an outcome a word such as `OK`. */
+/** The kinds of cells, as bits of a set. A letter is `t` or `f`. */
 const KINDS = {
   neutral: 0,
   number: 1,
   word: 2,
   letter: 4,
-  outcome: 8,
-  price: 16,
-  list: 32,
-  object: 64,
-  string: 128,
+  price: 8,
+  list: 16,
+  object: 32,
+  string: 64,
 } as const;
 
 type Kind = keyof typeof KINDS;
@@ -53,8 +51,6 @@ interface Column {
 /** Collects what the cells of a table are like. */
 export class TableSurvey {
   rows = 0;
-  /** Whether every `cas` returns 0 or 1, which are MySQL's booleans. */
-  hasCasBits = true;
   readonly #columns: readonly Column[];
   readonly #options: TableOptions;
   readonly #dates = new DateOrders();
@@ -102,20 +98,11 @@ export class TableSurvey {
       else if (cell === '')
         this.#tellsEmptyFromNull ||= column.field === 'value' && isSent && (f === 'write' || f === 'put');
       else if (column.isTyped) {
-        if (f === 'cas' && column.field === 'result') this.hasCasBits &&= cell === '0' || cell === '1';
         const kind = this.#kindOf(cell, column);
         column.kinds |= kind;
         if (!column.hasValues || (isSent && column.field === 'value')) column.sent |= kind;
       }
     }
-  }
-
-  /** Whether the words of outcomes in `result` are no values, and whether that column has nothing else. */
-  outcomesInResults(): 'none' | 'some' | 'all' {
-    const kindsOf = (field: string) => this.#columns.find((column) => column.field === field)?.kinds ?? 0;
-    const results = kindsOf('result');
-    if ((results & KINDS.outcome) === 0 || (kindsOf('value') & KINDS.outcome) !== 0) return 'none';
-    return results === KINDS.outcome ? 'all' : 'some';
   }
 
   /**
@@ -132,7 +119,7 @@ export class TableSurvey {
       names.has(group) || columns.some(({ name }) => names.has(name));
     const { numbers, digits, letters } = this.#inJson;
 
-    const hasWords = sent('word') || sent('outcome');
+    const hasWords = sent('word');
     // Appending builds either a list or a text, and `get` shows which.
     const isAppendedText = group === 'value' && this.#hasAppends && this.#hasGets && !has('list');
     const isLikeText = isInJson(digits) || (hasWords && sent('number')) || isAppendedText;
@@ -160,18 +147,17 @@ export class TableSurvey {
   #kindOf(cell: string, column: Column): number {
     if (countIn(cell) >= 0) return KINDS.number;
     if (LIKE_JSON.test(cell)) {
-      const json = cell.includes('\\') ? cell.replace(/\\./gs, '_') : cell;
+      const json = fromPython(cell).replace(/\\./gs, '_');
       if (!WHOLE_JSON.test(json)) return KINDS.word;
       this.#addJson(json, column.hasValues ? 'value' : column.name);
-      return JSON_OBJECT.test(cell) ? KINDS.object : cell.startsWith('"') ? KINDS.string : KINDS.list;
+      return JSON_OBJECT.test(json) ? KINDS.object : cell.startsWith('"') ? KINDS.string : KINDS.list;
     }
     if (cell === 't' || cell === 'f') return KINDS.letter;
-    // Only the words in values and results must be told apart.
-    if ((column.kinds & KINDS.word) !== 0 && !column.hasValues && cell > '@') return KINDS.word;
+    if ((column.kinds & column.sent & KINDS.word) !== 0 && cell > '@' && !BOOLEAN.test(cell)) return KINDS.word;
     if (BOOLEAN.test(cell)) return KINDS.neutral;
     if (NUMBER.test(cell) || DECIMAL_COMMA.test(cell) || GROUPED.test(cell)) return KINDS.number;
     const price = PRICE.exec(cell);
-    if (price === null) return outcomeOfWord(cell) === undefined ? KINDS.word : KINDS.outcome;
+    if (price === null) return KINDS.word;
     column.signs.add(price[1] ?? price[2]!);
     return KINDS.price;
   }

@@ -4,7 +4,7 @@ import { withAssumptions } from '../../../../src/checkers/core/assumptions.ts';
 import { checkGuarantees } from '../../../../src/checkers/core/claims/check-claim.ts';
 import { verdictOf } from '../../../../src/checkers/core/verdict.ts';
 import { prepareJob } from '../../../../src/cli/check/prepare-job.ts';
-import { assume } from '../../../../src/history/assumption.ts';
+import { publicAssume as assume } from '../../../../src/checkers/core/public-assume.ts';
 import { historyFrom } from '../../../../src/history/read.ts';
 import { sentence } from '../../../../src/history/text/sentence.ts';
 import { calls } from '../../../helpers/calls.ts';
@@ -69,11 +69,15 @@ describe("a reader's guess", () => {
     ['does not decide a pass', fresh, () => stale, 'unknown'],
     ['does not decide a violation', stale, () => fresh, 'unknown'],
     ['decides nothing if the other reading is not known', fresh, undefined, 'unknown'],
-    ['decides nothing if the other reading is invalid', fresh, () => historyFrom(calls('burn 1')), 'unknown'],
+    ['decides nothing if the other reading is invalid', fresh, () => undefined, 'unknown'],
   ])('%s', async (_, history, otherwise, expected) => {
-    const job = await prepareJob('history.csv', { spec: 'register' }, () => undefined);
-    job.read.onAssumption(assume.guessed('the file is in time order', 'Add --sort', otherwise));
-    const findings = underGuesses(job, history, checkGuarantees(history, job.claim));
+    const under = () => [{ findings: otherwise?.() && checkGuarantees(otherwise(), job.claim) }];
+    const readings = () => otherwise && { under };
+    const job = await prepareJob('history.csv', { spec: 'register' }, () => undefined, { readings });
+    job.read.onAssumption(
+      assume.guessed('the file is in time order', 'Add --sort', { readings: [{ flags: { sort: true } }] }),
+    );
+    const findings = await underGuesses(job, checkGuarantees(history, job.claim));
     expect(resultOfCheck(job, findings)).toMatchObject({
       verdict: expected,
       assumed: [{ kind: 'guessed', text: 'the file is in time order' }],

@@ -160,8 +160,8 @@ test('an ignored field that no payment has is refused in a log, and leaves a sea
 test('the verdict names the fields that it could not compare', () => {
   const text = [RETRIED, charge({ currency: 'jpy' }), list(OTHER, { id: 1, ccy: 'usd' })].join('; ');
   expect(verdictsOn(payments(), text)[0]).toHaveProperty('assumed', [
-    { kind: 'declared', text: 'each charge has the requested currency, which no list shows' },
-    { kind: 'declared', text: 'a listed charge may have any ccy, which no request has' },
+    { kind: 'implied', text: 'each charge has the requested currency, which no list shows' },
+    { kind: 'implied', text: 'a listed charge may have any ccy, which no request has' },
   ]);
 });
 

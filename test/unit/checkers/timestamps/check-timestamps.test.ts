@@ -95,7 +95,7 @@ describe('snapshot isolation by timestamps', () => {
     );
     expect(checkTimestamps(skew, { level: 'snapshot-isolation' })).toMatchObject({
       verdict: 'holds',
-      assumed: [{ kind: 'declared', text: 'timestamps' }],
+      assumed: [{ kind: 'implied', text: 'timestamps' }],
       levels: { requested: 'snapshot-isolation', strongest: ['snapshot-isolation'] },
     });
     const verdict = checkTimestamps(skew, { level: 'serializable' });

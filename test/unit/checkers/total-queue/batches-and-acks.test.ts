@@ -57,7 +57,7 @@ describe('acknowledgements', () => {
     expect(verdictsOn(redelivering, `${HELD}; 2 drain null []`)).toMatchObject([
       {
         verdict: 'holds',
-        assumed: [{ kind: 'declared', text: expect.stringContaining('1 dequeued item without an ack') }],
+        assumed: [{ kind: 'implied', text: expect.stringContaining('1 dequeued item without an ack') }],
       },
     ]);
   });

@@ -27,7 +27,7 @@ test.each([
 ])('%s: only the wrong reads count, and a right one is cited', (_, records, occurrences, right) => {
   expect(check(records)).toMatchObject({
     anomalies: occurrences.map((wrong) => ({ kind: 'wrong-total', occurrences, operations: [wrong, right] })),
-    assumed: [{ kind: 'declared', text: expect.stringContaining('the total is 100') }],
+    assumed: [{ kind: 'implied', text: expect.stringContaining('the total is 100') }],
   });
 });
 

@@ -20,37 +20,17 @@ const withOutcome = (header: string, ok: string, cells: string) =>
 
 describe('an outcome needs no flag', () => {
   test.each([
-    ['Status', 'OK', 'Failed', 1, 'aborted-read'],
+    ['Status', 'OK', 'Rejected', 1, 'aborted-read'],
     ['outcome', 'committed', 'rolled back', 1, 'aborted-read'],
-    ['result', 'OK', 'FAILED', 1, 'aborted-read'],
-    ['type', 'success', 'failure', 1, 'aborted-read'],
-    ['is_success', '1', '0', 1, 'aborted-read'],
-    ['failed', 'False', 'True', 1, 'aborted-read'],
     ['http_status', '200', '409', 1, 'aborted-read'],
     ['http_status', '200', '503', 0, '1 info'],
-    ['state', 'done', 'timed_out', 0, '1 info'],
     ['success', 't', '', 0, '1 info'],
     ['success,error', 't,', 'f,connection reset', 0, '1 info'],
-    ['success,error', 't,', 'f,check violation', 1, 'aborted-read'],
-    ['success,reason', 't,', 'f,timeout', 0, '1 info'],
+    ['success,error', 't,', 'f,ECONNREFUSED', 1, 'aborted-read'],
+    ['status,error', 'ok,', 'aborted,context canceled', 0, '1 info'],
     ['error', '00000', '08006', 0, '2 ok, 1 info'],
   ])('in the column %s, with %s and %s', async (header, ok, cells, code, text) => {
     expect(await check(withOutcome(header, ok, cells))).toEqual(result(code, text));
-  });
-
-  test('among the results of reads', async () => {
-    expect(await check(table('value,result', 'write,1,OK', 'read,,TIMEOUT', 'read,,1'))).toEqual(result(0, '1 info'));
-  });
-
-  test("but a cas that returns MySQL's false is not taken as applied", async () => {
-    const content = table('value,result', 'write,5,', 'cas,"[5,6]",1', 'cas,"[5,7]",0');
-    expect(await check(content, '--spec cas-register')).toEqual(result(254, '--map result=type'));
-    expect(await check(content, '--spec cas-register --map result=type')).toEqual(result(0, '1 fail'));
-  });
-
-  test('in a set', async () => {
-    const content = table('value,status', 'add,1,OK', 'add,2,FAILED', 'read,"[1,2]",OK');
-    expect(await check(content, '-w set')).toEqual(result(1, 'violated'));
   });
 
   test('in payments', async () => {
@@ -77,20 +57,52 @@ describe('an outcome needs no flag', () => {
   });
 });
 
-describe('an unread column', () => {
-  test('may give the outcomes', async () => {
-    const content = withOutcome('Ergebnis', 'gut', 'schlecht');
-    expect(await check(content)).toEqual(result(2, 'add --map Ergebnis=type --rename'));
-    expect(await check(content, '--spec register --map Ergebnis=type --rename gut=ok,schlecht=fail')).toMatchObject({
-      code: 1,
-    });
-    expect(await check(content, '--spec register --ignore-field Ergebnis')).toMatchObject({ code: 0 });
+describe('an outcome that is open gets the flag that decides it', () => {
+  test.each([
+    [withOutcome('Status', 'OK', 'Failed'), '--rename Failed=fail', 1],
+    [withOutcome('result', 'OK', 'FAILED'), '--rename result:OK=ok,result:FAILED=fail', 1],
+    [withOutcome('type', 'success', 'failure'), '--rename failure=fail', 1],
+    [withOutcome('is_success', '1', '0'), '--map is_success=success --rename 0=fail', 1],
+    [withOutcome('failed', 'False', 'True'), '--rename true=fail', 1],
+    [withOutcome('success,error', 't,', 'f,check violation'), '--rename false=fail', 1],
+    [withOutcome('success,error', 't,', 'f,The operation was aborted'), '--rename false=info', 0],
+    [withOutcome('success,reason', 't,', 'f,timeout'), '--map reason=error', 0],
+    [withOutcome('Ergebnis', 'gut', 'schlecht'), '--map Ergebnis=type --rename gut=ok,schlecht=fail', 1],
+    [withOutcome('Ergebnis', 'gut', 'schlecht'), '--ignore-field Ergebnis', 0],
+    [withOutcome('status', 'OK', 'BOUNCED'), '--rename BOUNCED=fail', 1],
+    [withOutcome('status', '0', '1'), '--rename 0=ok,1=fail', 1],
+    [table('value,result', 'write,1,', 'read,,TIMEOUT', 'read,,1'), '--rename result:TIMEOUT=info', 0],
+    [table('value,error', 'write,1,', 'read,1,', 'read,,NoSuchKey'), '--rename NoSuchKey=absent', 1],
+  ])('%#: %s %s', async (content, flags, code) => {
+    const first = await check(content);
+    expect([2, 254], first.text).toContain(first.code);
+    expect(first.text.replaceAll("'", '')).toContain(`--spec register ${flags}\n`);
+    expect(await check(content, `--spec register ${flags}`)).toMatchObject({ code });
   });
 
+  test("a cas that returns MySQL's false is not taken as applied", async () => {
+    const content = table('value,result', 'write,5,', 'cas,"[5,6]",1', 'cas,"[5,7]",0');
+    expect(await check(content, '--spec cas-register')).toEqual(result(2, 'result:1=ok,result:0=fail'));
+    expect(await check(content, '--spec cas-register --rename result:1=ok,result:0=fail')).toEqual(result(0, '1 fail'));
+  });
+
+  test('unless the verdict is the same either way', async () => {
+    const content = table('value,status', 'add,1,OK', 'add,2,FAILED', 'read,[1],OK');
+    expect(await check(content, '-w set')).toEqual(result(0, 'assumed: a call that ended with FAILED may have'));
+    expect(await check(withOutcome('state', 'done', 'timed_out'))).toMatchObject({ code: 0 });
+  });
+
+  test('even if only a late row has the word', async () => {
+    const rows = Array.from({ length: 3000 }, (_, i) => `write,${i},fine`);
+    expect(await check(table('value,ging', ...rows, 'write,-1,denied', 'read,-1,fine'))).toEqual(
+      result(2, 'ging=type'),
+    );
+  });
+});
+
+describe('an unread column', () => {
   test.each([
-    ['an unknown word among the usual ones', withOutcome('status', 'OK', 'BOUNCED'), 'BOUNCED=OUTCOME'],
-    ['a status of 0 and 1', withOutcome('status', '0', '1'), '--ignore-field status'],
-    ['errors', withOutcome('problem', '', 'disk full'), '--map problem=error'],
+    ['errors', table('value,problem', 'write,1,', 'write,2,disk full', 'read,1,'), '--map problem=error'],
     ['results', table('value,seen', 'write,1,', 'read,,1'), '--map seen=result'],
     ['keys', table('sku,value', 'write,a,1', 'write,b,2', 'read,a,1'), '--map sku=key'],
     [
@@ -181,25 +193,8 @@ describe('lines that are no operations', () => {
   );
 });
 
-describe('a table of payments', () => {
-  const payments = (header: string, ...rows: string[]) =>
-    [`idempotencyKey,account,amount,${header}`, ...rows, ''].join('\n');
-
-  test('shows a double charge without times or ids', async () => {
-    expect(await check(payments('currency', 'k,a,5,EUR', 'k,a,5,EUR'), '-w payments')).toEqual(result(1, 'duplicate'));
-  });
-
-  test('does not pass without a retry, or if it is a log of requests', async () => {
-    expect(await check(payments('id', 'k,a,5,1', 'l,a,5,2'), '-w payments')).toEqual(result(2, 'vacuous'));
-    expect(await check(payments('id', 'k,a,5,1', 'k,a,5,1'), '-w payments')).toEqual(result(2, 'vacuous'));
-  });
-
-  test('is not assumed if a column names refunds', async () => {
-    expect(await check(payments('kind', 'k,a,5,charge', 'k,a,5,refund'), '-w payments')).toMatchObject({ code: 254 });
-  });
-});
-
 test('times that may be serial dates need a unit', async () => {
-  const content = 'call,return,process,f,value\n45415.25,45415.5,0,write,1\n45415.75,45416,1,read,1\n';
-  expect(await check(content, '--max-staleness 5s')).toEqual(result(254, '--time-unit d'));
+  const rows = ['45415.25,45415.5,0,write,1', '45415.625,45415.75,0,write,2', '45415.875,45416,1,read,1'];
+  const content = `call,return,process,f,value\n${rows.join('\n')}\n`;
+  expect(await check(content, '--max-staleness 5s')).toEqual(result(2, '--time-unit d'));
 });

@@ -31,13 +31,19 @@ test.each([
   ['pg-array.csv', '-w set', 0, 'holds'],
   ['by-client.csv', '--spec register', 2, 'add --sort'],
   ['by-client-valid.csv', '--spec register', 2, 'add --file-order'],
-  ['excel-us.csv', '--spec register --map Start=call,End=return,Client=process,Operation=f', 1, 'violated'],
+  ['excel-us.csv', '--spec register --map Start=call,End=return,Client=process,Operation=f', 2, '--rename FAILED=fail'],
+  [
+    'excel-us.csv',
+    '--spec register --map Start=call,End=return,Client=process,Operation=f --rename FAILED=fail',
+    1,
+    'violated',
+  ],
   ['excel-timeout.csv', '--spec register --map Start=call,End=return,Client=process,Operation=f', 0, 'holds'],
   [
     'pg-oplog.csv',
-    '--spec register --independent --map client=process,op=f,started_at=call,finished_at=return',
+    '--spec register --independent --map client=process,op=f,started_at=call,finished_at=return --rename false=fail',
     1,
-    'success',
+    'aborted-read',
   ],
   ['val-column.csv', '--spec register', 2, 'val=value'],
   [
@@ -54,7 +60,7 @@ test.each([
   ],
   [
     'pg-payments.csv',
-    '-w payments --map created_at=call,updated_at=return,idempotency_key=idempotencyKey,customer_id=account',
+    '-w payments --rows charges --map created_at=call,updated_at=return,idempotency_key=idempotencyKey,customer_id=account',
     1,
     'violated',
   ],
@@ -89,10 +95,10 @@ test.each([
   ['by-client.csv', '--spec register', 1, 'line 6: b: write(2) → ok'],
   ['by-client-valid.csv', '--spec register', 0, 'line 6: b: read() → ok, 1'],
   ['val-column.csv', '--spec register', 1, 'line 2: client 1: write() → ok, null'],
-  ['excel-us.csv', '--spec register', 1, 'line 3: web-1: write(2) → fail'],
+  ['excel-us.csv', '--spec register', 1, 'line 3: web-1: write(2) → info'],
   ['excel-timeout.csv', '--spec register', 0, 'line 3: web-1: write(2) → info'],
   ['excel-de.csv', '--spec register', 1, 'read(1) → ok, 1'],
-  ['pg-oplog.csv', '--spec register', 1, 'write(2) on key "x" → fail'],
+  ['pg-oplog.csv', '--spec register', 1, 'write(2) on key "x" → info'],
   ['pino.log', '--spec register', 1, 'line 6: client 2: read() on key "x" → ok, 1'],
   ['pg-payments.csv', '-w payments', 1, 'line 4: row 4: charge('],
   ['ledger-total-row.csv', '-w payments', 1, 'line 2: web-1: charge('],
@@ -100,7 +106,8 @@ test.each([
   const first = await check(name, flags);
   expect([2, 254]).toContain(first.code);
   expect(first.text).toContain(row);
-  const words = /try: npx capcheck (.*)/.exec(first.text)![1]!.match(/'[^']*'|\S+/g)!;
+  const words = (/try: npx capcheck (.*=fail.*)/.exec(first.text) ??
+    /try: npx capcheck (.*)/.exec(first.text))![1]!.match(/'[^']*'|\S+/g)!;
   expect(await runCliHere(...words.map((word) => word.replaceAll("'", '')))).toMatchObject({ code });
 });
 

@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { historyFrom, type OperationRecord } from '../../../../src/history/read.ts';
 import { listAppend } from '../../../../src/workloads/catalogue/transactions.ts';
 import { calls } from '../../../helpers/calls.ts';
-import { HOLDS, REFUSED, testCases, VACUOUS, VIOLATED } from '../../../helpers/check-cases.ts';
+import { HOLDS, REFUSED, testCases, UNKNOWN, VACUOUS, VIOLATED } from '../../../helpers/check-cases.ts';
 
 /** One call, with further fields on its completion. */
 function stamped(call: string, fields: object): OperationRecord[] {
@@ -167,7 +167,7 @@ describe('an operation that only ever fails', () => {
 describe('a duration', () => {
   const history = calls('write 1', 'write 2', '1: read → 1').map((entry, i) => ({ ...entry, time: i * 40 }));
   testCases([
-    ['is not compared with times of a guessed unit', '--max-staleness 10ms', history, REFUSED, 'set --time-unit'],
+    ['is not compared with times of a guessed unit', '--max-staleness 10ms', history, UNKNOWN, 'add --time-unit ms'],
     ['is compared with times of a stated unit', '--max-staleness 10ms --time-unit ms', history, VIOLATED, 'stale'],
   ]);
 });

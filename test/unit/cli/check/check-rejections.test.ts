@@ -106,7 +106,7 @@ describe('--rejection', () => {
       { process: 0, f: 'get', call: 3, return: 4, result: 'a' },
       { process: 0, f: 'get', call: 5, return: 6, error: 'not found' },
     ];
-    expect((await check(log, '--spec key-value')).code).toBe(0);
+    expect((await check(log, '--spec key-value')).code).toBe(2);
     expect((await check(log, '--spec key-value --rejection not-found=absent')).code).toBe(1);
   });
 

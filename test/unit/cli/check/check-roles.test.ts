@@ -160,7 +160,7 @@ describe.each(Object.entries(EXPORTS))('an export with %s', (_, [flags, write]) 
   test.each([false, true])('gets its verdict from the suggested command (broken: %s)', async (isBroken) => {
     const first = await check(write(isBroken), flags);
     expect([2, 254], first.text).toContain(first.code);
-    expect(first.text).not.toMatch(/try: .*--ignore-field/);
+    expect(/try: .*/.exec(first.text)![0]).not.toContain('--ignore-field');
     expect(await follow(first.text), first.text).toBe(Number(isBroken));
   });
 });
@@ -199,7 +199,7 @@ describe('an unread field is a guess', () => {
       table('register', (c) => ({ f: c.isRead ? 'read' : 'write', value: c.argument ?? c.result, slot_id: c.key }), 2),
     ],
   ])('if it could give the %s', async (_, flags, text) => {
-    expect(await check(text, flags)).toEqual({ code: 2, text: expect.stringContaining('does not give the') });
+    expect(await check(text, flags)).toEqual({ code: 2, text: expect.stringContaining('can be ignored') });
   });
 
   test('in a log with invocations', async () => {
@@ -258,7 +258,7 @@ test('an empty cell is no count of 0 if that decides the verdict', async () => {
 
 describe('one time and a duration', () => {
   const table = (read: number) => `process,f,value,time,ms
-0,write,1,2025-03-04T10:00:00Z,5
+0,write,1,2025-03-04T10:00:00.000Z,5
 1,read,${read},2025-03-04T10:00:01Z,5
 2,write,2,2025-03-04T10:00:02Z,1500`;
 
@@ -270,7 +270,7 @@ describe('one time and a duration', () => {
   test('give the flag for each reading otherwise', async () => {
     const { code, text } = await check(table(2), '-w register --map ms=duration');
     expect(code).toBe(2);
-    expect(text).toMatch(/try: .*time=return.*\n.*if instead .* try: .*time=call/);
+    expect(text).toMatch(/try: .*time=return.*\n.*if .* try: .*time=call/);
     expect(await check(table(2), '-w register --map ms=duration,time=return')).toMatchObject({ code: 0 });
     expect(await check(table(2), '-w register --map ms=duration,time=call')).toMatchObject({ code: 1 });
   });

@@ -74,5 +74,7 @@ test('leases need times', async () => {
   const { err } = await checkContent('h.jsonl', jsonLinesOf(calls('acquire', '1: acquire')), ...LEASE.split(' '));
   expect(err).toContain('the history has no times');
   const inMillis = calls('acquire', '1: acquire').map((entry, i) => ({ ...entry, time: 20 * i }));
-  expect((await checkContent('h.jsonl', jsonLinesOf(inMillis), ...LEASE.split(' '))).err).toContain('set --time-unit');
+  expect((await checkContent('h.jsonl', jsonLinesOf(inMillis), ...LEASE.split(' '))).out).toContain(
+    'add --time-unit s',
+  );
 });

@@ -33,13 +33,18 @@ async function expectStepsOfOneMillisecond(content: string, ...flags: readonly s
   return loose.out;
 }
 
+const FIRST_TRY = (unit: string): unknown => expect.stringMatching(`meant:\\n.* --time-unit ${unit}\\n`);
+
 const [MINUTE, DAY] = [60, 86_400];
 
 test.each([0, 1.5, 10 * MINUTE, 20 * MINUTE, 29 * MINUTE, 120 * MINUTE, 12 * DAY, 20 * DAY, 50 * DAY, 120 * DAY, -DAY])(
   'nanoseconds of a monotonic clock that shows %d s',
   async (uptime) => {
     const content = staleByTwoSteps((step) => BigInt(uptime * 1000 + step) * 1_000_000n);
-    expect(await expectStepsOfOneMillisecond(content)).toContain('assumed: times are in nanoseconds');
+    await expectStepsOfOneMillisecond(content, '--time-unit', 'ns');
+    // Only times that count from the start of the run follow Jepsen's convention.
+    const { code, out } = await checkStaleness(content, '3ms');
+    expect([code, out]).toEqual(uptime >= 0 && uptime <= 10 * MINUTE ? [0, expect.anything()] : [2, FIRST_TRY('ns')]);
   },
 );
 
@@ -47,13 +52,21 @@ const NOW = 1_714_731_015;
 
 test.each<readonly [clock: string, timeOf: (step: number) => number, unit: string]>([
   ['Date.now()', (step) => NOW * 1000 + step, 'milliseconds'],
-  ['performance.now()', (step) => 35.25 + step, 'milliseconds'],
   ['performance.timeOrigin + performance.now()', (step) => NOW * 1000 + 0.25 + step, 'milliseconds'],
-  ['UnixMicro()', (step) => NOW * 1e6 + step * 1000, 'microseconds'],
   ['time.time()', (step) => NOW + step / 1000, 'seconds'],
-  ['time.monotonic()', (step) => 1200 + step / 1000, 'seconds'],
 ])('the unit of %s is inferred and printed', async (_, timeOf, unit) => {
   expect(await expectStepsOfOneMillisecond(staleByTwoSteps(timeOf))).toContain(`assumed: times are in ${unit};`);
+});
+
+test.each<readonly [clock: string, timeOf: (step: number) => number, unit: string]>([
+  ['performance.now()', (step) => 35.25 + step, 'ms'],
+  ['UnixMicro()', (step) => NOW * 1e6 + step * 1000, 'us'],
+  ['time.monotonic()', (step) => 1200 + step / 1000, 's'],
+])('the unit of %s has rivals, so it is suggested and decides nothing', async (_, timeOf, unit) => {
+  const content = staleByTwoSteps(timeOf);
+  const results = [await checkStaleness(content, '1ms'), await checkStaleness(content, '3ms')];
+  expect(results).toContainEqual(expect.objectContaining({ code: 2, out: FIRST_TRY(unit) }));
+  await expectStepsOfOneMillisecond(content, '--time-unit', unit);
 });
 
 test('whole seconds since 1970 are inferred', async () => {
@@ -86,7 +99,14 @@ test('a monotonic clock after 20 minutes: a long history gets a verdict, and a s
   const long = await runCliHere('check', fixture('monotonic-20min-long.jsonl'), '--spec', 'register', '--independent');
   expect(long.code).toBe(1);
   expect(long.out).toContain('0.005 s');
-  const short = await runCliHere('check', fixture('monotonic-20min-short.jsonl'), '--max-staleness', '500ms');
+  const short = await runCliHere(
+    'check',
+    fixture('monotonic-20min-short.jsonl'),
+    '--max-staleness',
+    '500ms',
+    '--time-unit',
+    'ns',
+  );
   expect(short.code).toBe(0);
 });
 

@@ -1,19 +1,16 @@
 // Finds the columns that say when a call ran, and who made it.
-import { isDate } from './cell-roles.ts';
-import { inferTimeUnit, TimeParser } from '../mapping/clock.ts';
-import {
-  DURATION_FIELDS,
-  DURATION_UNITS,
-  DurationField,
-  type Span,
-  statedDuration,
-  takeTurns,
-  unitInName,
-} from '../mapping/durations.ts';
 import { HistoryError } from '../history-error.ts';
+import { TimeParser } from '../mapping/clock.ts';
+import { DURATION_FIELDS, DURATION_UNITS, DurationField, type Span, statedDuration } from '../mapping/durations.ts';
+import { takeTurns, unitInName } from '../mapping/durations.ts';
+import type { Mapping } from '../mapping/mapping.ts';
 import type { Fields } from '../text/values.ts';
-import { isCircumstance, usualField } from './usual-names.ts';
-import type { RoleProposal } from './proposal.ts';
+import { isDate, mapping, RoleProposal } from './proposal.ts';
+import { possibleUnits } from './time-unit.ts';
+import { isCircumstance, usualField } from './vocabulary.ts';
+
+/** A coarse clock and rounded durations may make successive calls overlap by this much. */
+const ROUNDING_NANOS = 2_000_000n;
 
 const TIMES = ['call', 'return', 'time'];
 
@@ -23,7 +20,7 @@ const MIN_EPOCH = 1e9;
 /** Fewer rows may be in order by chance. */
 const MIN_ROWS_FOR_ORDER = 8;
 
-export function proposeTimes(proposal: RoleProposal, hasInvocations: boolean): void {
+export function proposeTimes(proposal: RoleProposal): void {
   const named = (name: string): string | undefined => TIMES.find((field) => field === usualField(name));
   const isTime = (name: string): boolean => {
     const cells = proposal.cells(name);
@@ -42,7 +39,7 @@ export function proposeTimes(proposal: RoleProposal, hasInvocations: boolean): v
   // Beside a date, a small number is no time of day, even if it is called `time_ms`.
   const hasAbsolute = proposal.names.some((name) => isTime(name) && isAbsolute(name));
   const times = open.filter((name) => isTime(name) && (isAbsolute(name) || !hasAbsolute));
-  if (hasInvocations)
+  if (proposal.hasInvocations)
     return proposal.choose('time', (name) => name === (times.find((one) => named(one) === 'time') ?? times[0]));
   if (proposal.nameOf('call') !== undefined && proposal.nameOf('return') !== undefined) return;
 
@@ -59,8 +56,10 @@ export function proposeTimes(proposal: RoleProposal, hasInvocations: boolean): v
     .map((one) => ({ ...one, score: Number(named(one.start) === 'call') + Number(named(one.end) === 'return') }))
     .sort((a, b) => b.score - a.score);
   if (pair !== undefined) {
-    if (proposal.isOpen(pair.start)) proposal.map.set(pair.start, 'call');
-    if (proposal.isOpen(pair.end)) proposal.map.set(pair.end, 'return');
+    const map = Object.entries({ [pair.start]: 'call', [pair.end]: 'return' }).filter(
+      ([name, field]) => proposal.isOpen(name) && name !== field,
+    );
+    if (map.length > 0) proposal.add({ readings: [{ flags: { map: Object.fromEntries(map) } }] });
     return;
   }
 
@@ -73,10 +72,9 @@ export function proposeTimes(proposal: RoleProposal, hasInvocations: boolean): v
     return cells.every((cell) => statedDuration(cell) !== undefined || (isNamed && Number(cell) >= 0));
   });
   const [time] = times;
-  if (given.length === 0 && time !== undefined)
-    proposal.map.set(time, duration === undefined && !hasDuration ? 'time' : (named(time) ?? 'time'));
-  if (duration !== undefined && !hasDuration && (given[0] ?? time) !== undefined)
-    proposal.map.set(duration, 'duration');
+  if (given.length === 0 && time !== undefined && !TIMES.includes(time))
+    proposal.assign(time, duration === undefined && !hasDuration ? 'time' : (named(time) ?? 'time'));
+  if (duration !== undefined && !hasDuration && (given[0] ?? time) !== undefined) proposal.assign(duration, 'duration');
 }
 
 /** Numbers that mostly differ, and mostly rise. */
@@ -88,7 +86,10 @@ export function isRising(cells: readonly unknown[]): boolean {
 
 /** The nanoseconds in each row's cell; undefined if it has no time. */
 function instantsIn(proposal: RoleProposal, name: string, unitFrom = name): readonly (bigint | undefined)[] {
-  const parser = new TimeParser(inferTimeUnit(proposal.cells(unitFrom))?.unit ?? 'ns', 'dmy');
+  const parser = new TimeParser(
+    proposal.given.timeUnit ?? possibleUnits(proposal.cells(unitFrom))?.units[0] ?? 'ns',
+    'dmy',
+  );
   return proposal.rows.map((row) =>
     orNothing(() => (row[name] === -1 ? undefined : BigInt(parser.parse(row[name], name)))),
   );
@@ -124,39 +125,43 @@ export function takesTurns(proposal: RoleProposal, name: string): boolean {
       return was !== is;
     });
   }
-  const [call, end, time] = TIMES.map((field) => proposal.nameOf(field));
-  const stamp = call ?? end ?? time;
-  if (stamp === undefined) return false;
-  const stamps = instantsIn(proposal, stamp);
-  const field = DURATION_FIELDS.find((one) => proposal.nameOf(one) !== undefined);
-  const duration = field === undefined ? undefined : new DurationField(proposal.nameOf(field)!, field);
-  const ends = call !== undefined && end !== undefined ? instantsIn(proposal, end, call) : undefined;
-  const spansOf = (isStart: boolean): readonly Span[] =>
-    proposal.rows.flatMap((row: Fields, i) => {
-      const at = stamps[i];
-      if (at === undefined) return [];
-      const nanos = ends ? (ends[i] ?? at) - at : (orNothing(() => duration?.parse(row[duration.name])) ?? 0n);
-      return { process: row[name], from: isStart ? at : at - nanos, to: isStart ? at + nanos : at };
-    });
-  return (stamp !== end && takeTurns(spansOf(true))) || (stamp !== call && takeTurns(spansOf(false)));
+  return fitsTurns(proposal, name, true) || fitsTurns(proposal, name, false);
 }
 
-/** Proposes the largest unit in which the clients take turns. With longer calls, a check can only find less. */
+/** @param isStart whether the time of a call that has only one is taken for its start */
+function fitsTurns(proposal: RoleProposal, process: string, isStart: boolean, durationField?: string): boolean {
+  const [call, end, time] = TIMES.map((field) => proposal.nameOf(field));
+  const stamp = call ?? end ?? time;
+  if (stamp === undefined || stamp === (isStart ? end : call)) return false;
+  const stamps = instantsIn(proposal, stamp);
+  const field = DURATION_FIELDS.find((one) => proposal.nameOf(one) !== undefined);
+  const duration = field === undefined ? undefined : new DurationField(proposal.nameOf(field)!, durationField ?? field);
+  const ends = call !== undefined && end !== undefined ? instantsIn(proposal, end, call) : undefined;
+  const spans = proposal.rows.flatMap((row, i): Span[] => {
+    const at = stamps[i];
+    if (at === undefined) return [];
+    const nanos = ends ? (ends[i] ?? at) - at : (orNothing(() => duration?.parse(row[duration.name])) ?? 0n);
+    return [{ process: row[process], from: isStart ? at : at - nanos, to: isStart ? at + nanos : at }];
+  });
+  return takeTurns(spans, ends ? 0n : ROUNDING_NANOS, isStart);
+}
+
+/** Whether the clients take turns only if the one time of each call is its start. */
+export function isStampedAtStart(records: readonly Fields[], given: Mapping): boolean {
+  const proposal = new RoleProposal(records, given);
+  const process = proposal.nameOf('process') ?? '';
+  return fitsTurns(proposal, process, true) && !fitsTurns(proposal, process, false);
+}
+
+/** Proposes the units in which the clients take turns, the largest first. */
 export function proposeDurationUnit(proposal: RoleProposal): void {
   const name = proposal.nameOf('duration');
-  if (name === undefined || proposal.map.get(name) !== 'duration' || unitInName(name) !== undefined) return;
+  if (name === undefined || unitInName(name) !== undefined) return;
   if (proposal.cells(name).some((cell) => statedDuration(cell) !== undefined)) return;
-  const process = proposal.nameOf('process');
-  const fitting = DURATION_UNITS.filter((unit) => {
-    proposal.map.set(name, `duration_${unit}`);
-    return process !== undefined && takesTurns(proposal, process);
-  });
-  const [unit = 'ms', ...others] = fitting.length > 0 ? fitting : (['ms', 's', 'us', 'ns'] as const);
-  const readingIn = (one: string) => ({
-    flags: { map: [`${name}=duration_${one}`] },
-    condition: `${name} is in ${one}`,
-  });
-  proposal.map.set(name, `duration_${unit}`);
-  proposal.conditions.push(readingIn(unit).condition);
-  if (fitting.length === 0) proposal.alternatives.push(...others.map(readingIn));
+  const process = proposal.nameOf('process') ?? '';
+  const fitting = DURATION_UNITS.filter((unit) =>
+    [true, false].some((isStart) => fitsTurns(proposal, process, isStart, `duration_${unit}`)),
+  );
+  const units = fitting.length > 0 ? fitting : DURATION_UNITS;
+  proposal.add({ readings: units.map((unit) => mapping(name, `duration_${unit}`, `${name} is in ${unit}`)) });
 }

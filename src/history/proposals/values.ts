@@ -1,18 +1,22 @@
 // Finds the columns that hold what the calls sent and returned.
-import { isDate, itemTexts, READS, UPDATES } from './cell-roles.ts';
-import { outcomeFieldNamed } from '../mapping/outcome-words.ts';
-import { EXPECTED } from '../mapping/rename-fields.ts';
+import { EXPECTED, READS, UPDATES } from '../mapping/mapping.ts';
 import type { Fields } from '../text/values.ts';
-import { usualField } from './usual-names.ts';
-import type { RoleProposal } from './proposal.ts';
-import { soundRows } from './suggest-outcomes.ts';
-import { isRising } from './suggest-times.ts';
+import { soundRows } from './outcomes.ts';
+import { ignoring, isDate, itemTexts, mapping, type RoleProposal } from './proposal.ts';
+import { isRising } from './times.ts';
+import { usualField } from './vocabulary.ts';
+
+/** Fewer calls may well have the same value. */
+const MIN_CALLS_FOR_CONSTANT = 4;
+
+const MAX_RIVALS = 2;
 
 /** These differ for each call, as values do. */
 const TRACES = /trace|span|req(?:uest)?.?id|correlation|^(?:id|seq|row|n?o)$/i;
 
 /** Finds the column with the arguments of each update, and that with the results of each read. */
-export function proposeValues(proposal: RoleProposal, hasInvocations: boolean, operations: readonly string[]): void {
+export function proposeValues(proposal: RoleProposal, operations: readonly string[]): void {
+  const { hasInvocations } = proposal;
   const onlyOperation = operations.length === 1 ? operations[0] : undefined;
   const isCounter = operations.includes('increment');
   const [fOf, typeOf] = [proposal.wordsOf('f'), proposal.wordsOf('type')];
@@ -29,8 +33,7 @@ export function proposeValues(proposal: RoleProposal, hasInvocations: boolean, o
   const taken = (): readonly string[] =>
     proposal.names.filter((name) => /^(?:value|result)$/.test(proposal.fieldOf(name)));
   const candidates = proposal.free.filter(
-    (name) =>
-      outcomeFieldNamed(name) === undefined && usualField(name) !== 'duration' && !proposal.cells(name).some(isDate),
+    (name) => !/^(?:duration|process)$/.test(usualField(name) ?? '') && !proposal.cells(name).some(isDate),
   );
 
   const scoreOf = (name: string, f: string, own: readonly Fields[]): number => {
@@ -69,10 +72,12 @@ export function proposeValues(proposal: RoleProposal, hasInvocations: boolean, o
         .sort((a, b) => b.score - a.score);
     const usable = (): readonly string[] =>
       taken().filter((name) => isFilled(name) && (READS.test(f) || proposal.fieldOf(name) === 'value'));
-    const [best, second] = ranked();
+    const [best, ...others] = ranked();
     // An increment may be by 1, so a column must show more than that it varies.
     const least = f === 'increment' || f === 'decrement' ? 1 : 0;
-    if (usable().length === 0 && best !== undefined && best.score > least) {
+    const isConstant = (name: string): boolean =>
+      own.length >= MIN_CALLS_FOR_CONSTANT && proposal.distinct(name, own).length === 1 && (best?.score ?? 0) >= 3;
+    if (usable().every(isConstant) && best !== undefined && best.score > least) {
       const isShared =
         sideOf(UPDATES).length > 0 &&
         proposal.cells(best.name, sideOf(UPDATES)).length > 0 &&
@@ -80,14 +85,16 @@ export function proposeValues(proposal: RoleProposal, hasInvocations: boolean, o
       const field =
         READS.test(f) && !hasInvocations && !(isShared && proposal.nameOf('value') === undefined) ? 'result' : 'value';
       const conditionOf = (name: string): string => `${name} is what ${f} ${READS.test(f) ? 'returned' : 'was given'}`;
-      proposal.map.set(best.name, field);
-      const isClose = f !== 'cas' && second !== undefined && second.score > Math.max(least, best.score - 0.5);
-      if (isClose || best.score < 2) proposal.conditions.push(conditionOf(best.name));
-      if (isClose)
-        proposal.alternatives.push({
-          flags: { map: [`${second.name}=${field}`], ignoreField: [best.name] },
-          condition: conditionOf(second.name),
-        });
+      // Without real evidence for one column, any other may be meant.
+      const bar = best.score < 2 ? least : best.score - 0.5;
+      const rivals = f === 'cas' ? [] : others.filter(({ score }) => score > bar).slice(0, MAX_RIVALS);
+      const isSure = rivals.length === 0 && best.score >= 2;
+      const readings = [best, ...rivals].map(({ name }) =>
+        mapping(name, field, isSure ? undefined : conditionOf(name)),
+      );
+      // An increment needs no argument, and the reads may all have found nothing.
+      if (!isSure && (least > 0 || READS.test(f)) && f !== 'generate') readings.push(ignoring(best.name));
+      proposal.add({ readings });
     }
     if (f === 'cas' && !usable().some((name) => proposal.cells(name, own).some(Array.isArray))) {
       const isOfCas = (name: string): boolean => proposal.cells(name, rows).length === proposal.cells(name, own).length;
@@ -96,12 +103,7 @@ export function proposeValues(proposal: RoleProposal, hasInvocations: boolean, o
           proposal.isOpen(name) && isOfCas(name) && proposal.cells(name, own).some((cell) => typeof cell !== 'boolean'),
       );
       const expected = left.find((name) => usualField(name) === EXPECTED) ?? left[0];
-      if (expected !== undefined) proposal.map.set(expected, EXPECTED);
-      if (expected !== undefined && usualField(expected) !== EXPECTED)
-        proposal.conditions.push(`${expected} is what cas compared with`);
+      if (expected !== undefined) proposal.assign(expected, EXPECTED, `${expected} is what cas compared with`);
     }
   }
-  // With two rows for an operation, the completion's value is the result.
-  if (hasInvocations && proposal.names.includes('result') && proposal.isOpen('result'))
-    proposal.map.set('result', 'value');
 }
