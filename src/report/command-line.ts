@@ -13,7 +13,8 @@ export function commandLine({ source }: HasSource, words: readonly string[]): st
   const { module, otherModules = [], bin, options = {} } = source ?? {};
   const args = bin === undefined || bin.args.length === 0 ? [] : ['--', ...bin.args];
   const modules = module ? [...otherModules, module].flatMap((file) => ['--module', pathWord(file)]) : [];
-  const code = bin ? ['--bin', pathWord(bin.path), ...args] : modules;
+  const variables = (bin?.env ?? []).flatMap((word) => ['--env', word]);
+  const code = bin ? [...variables, '--bin', pathWord(bin.path), ...args] : modules;
   return quoted('npx', 'capcheck', ...words, ...flagWords(options), ...code);
 }
 

@@ -1,4 +1,6 @@
 import type { VerdictKind } from '../checkers/core/verdict.ts';
+import { stopOnInterrupt } from '../support/stop.ts';
+import { type InterruptWatch, watchInterrupt } from '../support/watch-interrupt.ts';
 import { causeOfFailure } from '../support/write-atomically.ts';
 import { renderPaint } from './reporters/text/paint.ts';
 
@@ -32,7 +34,7 @@ export interface Terminal {
 export function processTerminal(): Terminal {
   const controller = new AbortController();
   const abort = (): void => controller.abort();
-  let isListening = false;
+  let interrupt: InterruptWatch | undefined;
   process.stderr.on('error', () => undefined);
   process.stdout.on('error', (error: NodeJS.ErrnoException) => {
     if (error.code === 'EPIPE') return;
@@ -41,28 +43,40 @@ export function processTerminal(): Terminal {
       process.exitCode = EXIT_USAGE;
     });
   });
-  const write = (stream: NodeJS.WriteStream, text: string): void => {
-    if (stream.writable) stream.write(text);
+  // Bound now, since the command later wraps these methods for the prints of the user's code.
+  const writerOf = (stream: NodeJS.WriteStream): ((text: string) => void) => {
+    const write = stream.write.bind(stream);
+    return (text) => {
+      if (stream.writable) write(text);
+    };
   };
+  const writeOut = writerOf(process.stdout);
+  const writeErr = writerOf(process.stderr);
   return {
     out: (text) => {
-      write(process.stdout, withoutCommands(withoutControls(text)));
+      writeOut(withoutCommands(withoutControls(text)));
     },
     err: (text) => {
-      write(process.stderr, withoutCommands(withoutControls(text)));
+      writeErr(withoutCommands(withoutControls(text)));
     },
     annotate: (text) => {
-      write(process.stdout, withoutControls(text));
+      writeOut(withoutControls(text));
     },
     isInteractive: process.stderr.isTTY,
     columns: process.stdout.isTTY ? process.stdout.columns : undefined,
     get signal() {
-      if (!isListening) for (const name of SIGNALS) process.once(name, abort);
-      isListening = true;
+      if (interrupt === undefined) {
+        // The watch takes SIGINT over. With a listener in place, that of a library cannot take it back.
+        for (const name of SIGNALS) process.once(name, abort);
+        const { hasArrived } = (interrupt = watchInterrupt(abort));
+        stopOnInterrupt(() => controller.signal.aborted || hasArrived());
+      }
+      if (interrupt.hasArrived()) abort();
       return controller.signal;
     },
     releaseSignal() {
       for (const name of SIGNALS) process.off(name, abort);
+      interrupt?.end();
     },
   };
 }

@@ -4,6 +4,7 @@ import { buffer } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { quoted } from '../../../support/shell-words.ts';
 import type { MachineSettings } from '../../definition/tests/test-definition.ts';
+import { INHERITED_VARIABLES, LOCALE } from '../../support/node-environment.ts';
 import { onEachLine } from '../../support/processes.ts';
 import type { Helper, LiveMachine, ServerProcess, SpawnRequest } from '../driver/machine.ts';
 import { AgentConnection } from './connection.ts';
@@ -13,6 +14,8 @@ const POLL_MILLIS = 1_000;
 const HEARTBEATS = 'while kill -0 $PPID && echo capcheck-heartbeat; do sleep 1; done';
 /** A connection can drop without notice. After this much silence, the machine cleans up and the run fails. */
 const SILENCE_SECONDS = 15;
+/** Shell words that pass on the machine's own values of these variables, if it has any. */
+const INHERITED = [...INHERITED_VARIABLES, 'PATH'].map((name) => `\${${name}+"${name}=$${name}"}`).join(' ');
 const STATUS = /^capcheck-status (\d+)$/;
 
 /**
@@ -101,8 +104,10 @@ export class RemoteMachine implements LiveMachine {
 
   spawn({ argv, env, cwd }: SpawnRequest): ServerProcess {
     const file = `${this.#disk}/server${++this.#serverCount}`;
-    const variables = Object.entries(env).flatMap(([name, value]) => (value === undefined ? [] : `${name}=${value}`));
-    const script = `cd ${quoted(cwd)} && exec env ${quoted(...variables, ...argv)}`;
+    const variables = Object.entries({ ...LOCALE, ...env }).flatMap(([name, value]) =>
+      value === undefined ? [] : `${name}=${value}`,
+    );
+    const script = `cd ${quoted(cwd)} && exec env -i ${INHERITED} ${quoted(...variables, ...argv)}`;
     const connection = this.#connect(['supervise', file, this.name], script);
     const { child, stdout, ready, closed } = connection;
     this.#serversStarted = Promise.all([

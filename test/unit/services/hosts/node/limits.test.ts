@@ -9,7 +9,7 @@ const TRIGGERS: Readonly<Record<string, readonly [program: string, options?: Run
   // This is also a slow program that must not count as an endless loop.
   'node-computation': [`for (let i = 0; i < 110e6; i++);`],
   'node-idle': [`alive.unref()`],
-  'node-options': [``, { process: { env: { NODE_OPTIONS: '--require ./tracing.js' } } }],
+  'node-options': [``, { process: { env: { NODE_OPTIONS: '--max-old-space-size=64' } } }],
   'node-measurements': [`process.memoryUsage()`],
   'node-shared-objects': [`BigInt.prototype.toJSON = String`],
   'node-openssl-random': [
@@ -34,6 +34,18 @@ async function limitsOf(program: string, options?: RunOptions): Promise<readonly
 test.for(Object.keys(NODE_LIMITS))('a run notes the limit %s', async (name, { skip }) => {
   skip(name === 'node-direct-io' && process.platform !== 'linux', 'only Linux has O_DIRECT');
   expect(await limitsOf(...TRIGGERS[name]!)).toEqual([describeLimit(name, ['app'])]);
+});
+
+test('the modules in NODE_OPTIONS are loaded before the program', async () => {
+  const files = {
+    'app.cjs': `setInterval(() => {}, 1e6); if (globalThis.loaded !== 'ab') process.memoryUsage();`,
+    'my a.cjs': `globalThis.loaded = 'a';`,
+    'b.mjs': `globalThis.loaded += 'b';`,
+  };
+  const limitsWith = async (NODE_OPTIONS: string) =>
+    (await runPrograms(files, { process: { env: { NODE_OPTIONS } } })).limits;
+  expect(await limitsWith('--import=./b.mjs -r "./my a.cjs"')).toEqual([]);
+  expect(await limitsWith('--import ./b.mjs')).toEqual([describeLimit('node-measurements', ['app'])]);
 });
 
 test.for([
