@@ -68,7 +68,7 @@ async function withDeclaration(readings: FileReadings, reading: FullReading): Pr
   if (flag === undefined) return reading;
   const options = { ...reading.options, [flag]: true };
   const attempt = await readings.attempt(options);
-  return attempt.findings ? { ...attempt, options, conditions: [...reading.conditions, condition!] } : reading;
+  return attempt.findings ? { ...attempt, options, conditions: [...reading.conditions, condition] } : reading;
 }
 
 function when({ conditions }: FullReading): string {

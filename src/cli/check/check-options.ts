@@ -102,7 +102,7 @@ export function parseWorkloadOptions(
 function parseWorkloadOption(name: keyof CheckFlags, given: CheckOptions): unknown {
   if (name === 'ignoreErrors') return false;
   if (name === 'rejection') return Object.fromEntries(parsePairs('--rejection', given.rejection!, 'not-found=absent'));
-  if (name === 'ignoreField') return namesIn(given.ignoreField!);
+  if (name === 'ignoreField') return splitNames(given.ignoreField!);
   if (name !== 'assume') return CHECK_OPTIONS[name].parse(given[name]!, flagOf(name));
   return given
     .assume!.flatMap((several) => several.split(','))
@@ -131,13 +131,13 @@ export function parseReadOptions(given: CheckOptions): ReadOptions {
     ...(given.rows !== undefined && { rows: parseName('kind of rows', given.rows, PAYMENT_ROWS) }),
     ...(given.skipMessages === true && { skipMessages: true }),
     ...(encoding !== undefined && { encoding }),
-    ...(ignoreField && { ignoreFields: namesIn(ignoreField) }),
+    ...(ignoreField && { ignoreFields: splitNames(ignoreField) }),
     ...((sort ?? fileOrder) && { sorted: sort === true }),
   };
 }
 
 /** Splits comma-separated names. A comma in brackets, as in `Start (UTC, ms)`, belongs to its name. */
-export function namesIn(given: readonly string[]): readonly string[] {
+export function splitNames(given: readonly string[]): readonly string[] {
   return given.flatMap((several) => several.split(/,(?![^(]*\))/));
 }
 

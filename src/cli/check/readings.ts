@@ -12,7 +12,7 @@ import type { Operation } from '../../history/operation.generated.ts';
 import { proposeMapping } from '../../history/proposals/propose.ts';
 import type { Fields } from '../../history/text/values.ts';
 import { UsageError } from '../../support/errors.ts';
-import { checkCommand, type CheckOptions, namesIn, parsePairs } from './check-options.ts';
+import { checkCommand, type CheckOptions, splitNames, parsePairs } from './check-options.ts';
 
 export const ROWS_SHOWN = 3;
 
@@ -179,7 +179,9 @@ function withFix(options: CheckOptions, { flags: { map, rename, ignoreField, ...
     ...others,
     ...(map && Object.keys(map).length > 0 && { map: merged(options.map, map) }),
     ...(rename && { rename: merged(options.rename, rename) }),
-    ...(ignoreField && { ignoreField: [[...new Set([...namesIn(options.ignoreField ?? []), ...ignoreField])].join()] }),
+    ...(ignoreField && {
+      ignoreField: [[...new Set([...splitNames(options.ignoreField ?? []), ...ignoreField])].join()],
+    }),
   };
 }
 

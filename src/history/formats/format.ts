@@ -1,5 +1,5 @@
 import { HistoryError, locate } from '../history-error.ts';
-import type { Mapping } from '../mapping/mapping.ts';
+import type { FileMapping } from '../mapping/mapping.ts';
 import { notUtf8 } from './lines.ts';
 
 /** The file format of a history; docs/reference/histories.md describes each. */
@@ -36,7 +36,7 @@ export function locating(sink: RecordSink): RecordSink {
 }
 
 /** The options that readers of tables and logs need. */
-export interface TableOptions extends Mapping {
+export interface TableOptions extends FileMapping {
   /** Called for each line that is skipped, such as a comment. */
   readonly onRemark?: (line: number) => void;
 }

@@ -12,7 +12,7 @@ import { orderEvents, type TimedEvent } from '../time-order.ts';
 import { type Instant, isNearStart, nanosBetween, TimeParser } from './clock.ts';
 import { DURATION_FIELDS, DurationField, spanOnTicks, takeTurns } from './durations.ts';
 import { EXPECTED, type ForeignNames, READS } from './mapping.ts';
-import { callOfRow } from './payment-rows.ts';
+import { entriesOfRow } from './payment-rows.ts';
 import { interpretKeyValue, PORCUPINE_FIELDS } from './porcupine.ts';
 import { isNoError, RecordOutcomes } from './record-outcomes.ts';
 import { PaymentRenamer, renameFields, UnusedNames } from './rename-fields.ts';
@@ -133,7 +133,7 @@ export class ForeignRecords {
     record = this.#interpret(given, record, isRow);
     if (isRow) {
       this.hasPaymentRows = this.#hasOperations = true;
-      return callOfRow(record, line).forEach((entry) => this.#sink(entry, line));
+      return entriesOfRow(record, line).forEach((entry) => this.#sink(entry, line));
     }
     if (this.#duration !== undefined) return this.#pushWithDuration(record, line, this.#duration);
     if ('result' in record && !('call' in record)) record = asCompletion(record);

@@ -18,7 +18,7 @@ export interface ForeignNames {
 }
 
 /** What the user has said about a file, in addition to the built-in names. */
-export interface Mapping {
+export interface FileMapping {
   /** Maps the file's field, type and operation names to Jepsen's. */
   readonly names?: ForeignNames;
   /** Fields or columns that mean nothing to the check, whatever they look like. */
@@ -39,7 +39,7 @@ export interface Mapping {
 }
 
 /** The fields that say in a word or a code how a call ended. */
-export const STATUS_FIELDS: readonly string[] = ['type', 'outcome', 'status', 'http_status', 'status_code'];
+const STATUS_FIELDS: readonly string[] = ['type', 'outcome', 'status', 'http_status', 'status_code'];
 
 /** The fields that say yes or no, and whether yes is a success. */
 export const FLAG_FIELDS: ReadonlyMap<string, boolean> = new Map([

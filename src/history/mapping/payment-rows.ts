@@ -3,7 +3,7 @@ import { PAYMENT_FIELDS } from '../payment-names.ts';
 import type { Fields } from '../text/values.ts';
 
 /** The invocation and the completion of a row whose fields have been renamed. */
-export function callOfRow(row: Fields, line: number): readonly Fields[] {
+export function entriesOfRow(row: Fields, line: number): readonly Fields[] {
   const { f, type = 'ok', error, value, result } = row;
   const payment: Fields = { ...(value as Fields), ...(result as Fields) };
   const call = { process: `row ${line}`, f };

@@ -4,23 +4,23 @@ import { errorName, errorNames } from '../error-names.ts';
 import type { Outcome } from '../history.ts';
 import { HistoryError, show } from '../history-error.ts';
 import { quotedFlag } from '../../support/shell-words.ts';
-import { FLAG_FIELDS, isUnanswered, type Mapping, meaningOf, OUTCOME_FIELDS, READS } from './mapping.ts';
+import { FLAG_FIELDS, isUnanswered, type FileMapping, meaningOf, OUTCOME_FIELDS, READS } from './mapping.ts';
 import { type WordMeaning, wordOf, yesOrNo } from './mapping.ts';
 
 /** A word can be renamed to this, to say that a read which ended with it found nothing. */
-export const ABSENT = 'absent';
+export const FOUND_NOTHING = 'absent';
 
 /** Begins a word that is renamed among the results, where the same text may also be a value. */
 export const IN_RESULT = 'result:';
 
 /** What one field says about a call. */
 interface Statement {
-  readonly meaning: WordMeaning | typeof ABSENT;
+  readonly meaning: WordMeaning | typeof FOUND_NOTHING;
   readonly word: string;
 }
 
 /** Of several statements, such as a `status` and a `success`, the later in this list counts. */
-const PRECEDENCE: readonly Statement['meaning'][] = ['ok', 'failed', 'fail', 'info', 'not-found', ABSENT];
+const PRECEDENCE: readonly Statement['meaning'][] = ['ok', 'failed', 'fail', 'info', 'not-found', FOUND_NOTHING];
 
 export class RecordOutcomes {
   /** The words that were read as `info` because the mapping leaves their meaning open. */
@@ -33,7 +33,7 @@ export class RecordOutcomes {
   /** A service knows whether a charge that it has stored was made. */
   readonly #isStored: boolean;
 
-  constructor({ names, rows }: Mapping, definiteErrors: readonly string[]) {
+  constructor({ names, rows }: FileMapping, definiteErrors: readonly string[]) {
     this.#words = names?.words ?? new Map();
     this.#hasResultWords = this.#words.keys().some((word) => word.startsWith(IN_RESULT));
     this.#definiteErrors = definiteErrors.map(errorName);
@@ -55,7 +55,7 @@ export class RecordOutcomes {
     record['type'] = type;
     if (type !== 'ok' || hasError || !isRead || (record['result'] ?? record['value'] ?? null) !== null) return;
     if (this.#words.get('null') === 'info') record['type'] = 'info';
-    this.hasEmptyReads ||= !this.#words.has('null') && stated?.meaning !== ABSENT;
+    this.hasEmptyReads ||= !this.#words.has('null') && stated?.meaning !== FOUND_NOTHING;
   }
 
   #takeStatement(record: Record<string, unknown>): Statement | undefined {
@@ -101,7 +101,7 @@ export class RecordOutcomes {
 
   #renamed(word: string): Statement | undefined {
     const ours = this.#words.get(word);
-    const meaning = ours === undefined || ours === ABSENT ? ours : meaningOf(ours);
+    const meaning = ours === undefined || ours === FOUND_NOTHING ? ours : meaningOf(ours);
     return meaning && { meaning, word };
   }
 
@@ -117,7 +117,7 @@ export class RecordOutcomes {
     const { meaning, word } = given === undefined ? stated! : this.#withError(stated, wordOf(given), labels);
     if (meaning === 'ok' || meaning === 'fail' || meaning === 'info') return meaning;
     if (meaning === 'failed' ? this.#isStored : !isRead) return 'fail';
-    if (meaning === ABSENT) {
+    if (meaning === FOUND_NOTHING) {
       // The body of such a reply describes the error.
       Object.assign(record, { value: null, result: undefined, error: undefined });
       return 'ok';
@@ -131,7 +131,7 @@ export class RecordOutcomes {
   #withError(stated: Statement | undefined, error: string, labels: readonly string[]): Statement {
     const ofError = this.#renamed(error);
     if (ofError !== undefined) return ofError;
-    if (stated?.meaning === ABSENT || stated?.meaning === 'not-found') return stated;
+    if (stated?.meaning === FOUND_NOTHING || stated?.meaning === 'not-found') return stated;
     const meanings = labels.map(meaningOf);
     if (meanings.includes('not-found') && stated?.meaning !== 'info') return { meaning: 'not-found', word: error };
     const isOpen = isUnanswered(error) && !isUnanswered(stated?.word ?? '');

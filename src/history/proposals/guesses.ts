@@ -3,13 +3,13 @@ import { quotedFlag } from '../../support/shell-words.ts';
 import { assume, type ReaderGuess } from '../assumption.ts';
 import { type Fix, type MappingChoice, show } from '../history-error.ts';
 import type { ForeignRecords } from '../mapping/foreign-records.ts';
-import { FIELDS, type Mapping, READS } from '../mapping/mapping.ts';
-import { ABSENT } from '../mapping/record-outcomes.ts';
+import { FIELDS, type FileMapping, READS } from '../mapping/mapping.ts';
+import { FOUND_NOTHING } from '../mapping/record-outcomes.ts';
 
 import { flagOf } from '../text/plain-text.ts';
 import type { Fields } from '../text/values.ts';
 import { KINDS_OF_ROWS } from './payments.ts';
-import { ignoring, isUnread, mapping, MAX_OUTCOMES, renaming } from './proposal.ts';
+import { ignoringColumns, isUnread, mapping, MAX_OUTCOMES, renaming } from './proposal.ts';
 import { proposeMapping } from './propose.ts';
 import { isStampedAtStart } from './times.ts';
 import { isTrouble, operationFor, usualField } from './vocabulary.ts';
@@ -85,7 +85,7 @@ export function guessAmong(text: string, choice: MappingChoice): ReaderGuess {
 export function guessesAbout(
   reader: ForeignRecords,
   sample: RecordSample,
-  given: Mapping,
+  given: FileMapping,
   isExport: boolean,
 ): readonly ReaderGuess[] {
   if (reader.hasPaymentRows && given.rows === undefined) return [guessAmong('each row is a request', KINDS_OF_ROWS)];
@@ -95,7 +95,7 @@ export function guessesAbout(
   // In Jepsen's histories, null is a counter that does not exist yet. An export may just lack the result.
   const isCounter = !sample.hasLists && ['add', 'increment', 'decrement'].some((f) => sample.fs.has(f));
   if (reader.outcomes.hasEmptyReads && isCounter) {
-    const found = renaming([['null', ABSENT]], 'a read without a result found 0');
+    const found = renaming([['null', FOUND_NOTHING]], 'a read without a result found 0');
     guesses.push(guessAmong(found.condition!, { readings: [found, renaming([['null', 'info']], 'it got no answer')] }));
   }
   if (sample.writes === 'empty' && guesses.length === 0) {
@@ -106,7 +106,7 @@ export function guessesAbout(
 }
 
 /** If the proposal has a role for an unread column, it is a guess that the column means nothing. */
-function guessColumns({ records, fs }: RecordSample, given: Mapping, isExport: boolean): readonly ReaderGuess[] {
+function guessColumns({ records, fs }: RecordSample, given: FileMapping, isExport: boolean): readonly ReaderGuess[] {
   // A history that has all of Jepsen's fields lacks nothing.
   if (!isExport && records.every((record) => 'index' in record && 'value' in record)) return [];
   const operations = [...fs].map(String);
@@ -116,7 +116,7 @@ function guessColumns({ records, fs }: RecordSample, given: Mapping, isExport: b
     if (names.length === 0) return [];
     const others = readings.filter(({ flags }) => flags.map !== undefined).map(withCondition);
     const text = `${names.length === 1 ? 'the field' : 'the fields'} ${names.map(show).join(' and ')} can be ignored`;
-    return guessAmong(text, { readings: [...others, ignoring(...names)], isTie });
+    return guessAmong(text, { readings: [...others, ignoringColumns(...names)], isTie });
   });
 }
 
@@ -139,7 +139,9 @@ function guessWords(unsure: ReadonlyMap<string, 'failed' | 'not-found'>): readon
       );
     const isRead = unsure.get(words[0]!) === 'not-found';
     const asRead = as('info', isRead ? `a read ${ended} shows nothing` : `a call ${ended} may have taken effect`);
-    const other = isRead ? as(ABSENT, `a read ${ended} found no value`) : as('fail', `a call ${ended} had no effect`);
+    const other = isRead
+      ? as(FOUND_NOTHING, `a read ${ended} found no value`)
+      : as('fail', `a call ${ended} had no effect`);
     return guessAmong(asRead.condition!, { readings: isRead ? [other, asRead] : [asRead, other] });
   });
 }
@@ -157,7 +159,7 @@ function guessSkipped({ record, line }: NonNullable<RecordSample['suspect']>): R
 }
 
 /** The only time of a call may be its start or its end. */
-function guessStamp(name: string, { records }: RecordSample, given: Mapping): ReaderGuess {
+function guessStamp(name: string, { records }: RecordSample, given: FileMapping): ReaderGuess {
   const end = mapping(name, 'return', `${name} is when each call ended`);
   const start = mapping(name, 'call', `${name} is when each call began`);
   const readings = isStampedAtStart(records, given) ? [start, end] : [end, start];

@@ -3,7 +3,7 @@ import type { Fix } from '../history-error.ts';
 import { FLAG_FIELDS, meaningOf, OUTCOME_FIELDS, READS, UPDATES, wordOf, yesOrNo } from '../mapping/mapping.ts';
 import { IN_RESULT, isNoError } from '../mapping/record-outcomes.ts';
 import type { Fields } from '../text/values.ts';
-import { ignoring, itemTexts, mapping, MAX_OUTCOMES, renaming, type RoleProposal } from './proposal.ts';
+import { ignoringColumns, itemTexts, mapping, MAX_OUTCOMES, renaming, type RoleProposal } from './proposal.ts';
 import { isCircumstance, isTrouble, likelyMeaning, usualField } from './vocabulary.ts';
 
 /** Finds the columns whose names or cells speak of outcomes. A column that has no such hints is left for `mayBeOutcome`. */
@@ -16,7 +16,7 @@ export function proposeOutcomes(proposal: RoleProposal): void {
       continue;
     if (cells.every((cell) => yesOrNo(cell) !== undefined)) proposeFlag(proposal, name);
     else if (speaksOfOutcomes(proposal, name))
-      proposal.add({ readings: [asOutcome(proposal, name), ...(role === 'type' ? [] : [ignoring(name)])] });
+      proposal.add({ readings: [asOutcome(proposal, name), ...(role === 'type' ? [] : [ignoringColumns(name)])] });
   }
   for (const field of OUTCOME_FIELDS) proposeWordsOf(proposal, proposal.nameOf(field), FLAG_FIELDS.has(field));
 }
@@ -83,7 +83,9 @@ function proposeFlag(proposal: RoleProposal, name: string): void {
   if (answers.every((answer) => answer === isYesGood) && answers.length === completionsIn(proposal).length) return;
   // A `cas` or an `acquire` may get a reply, and yet be refused.
   if (isOfSome && answers.length > 0 && [...fs].every((f) => /^(?:cas|acquire|release)$/.test(f ?? '')))
-    return proposal.add({ readings: [mapping(name, 'result', `${name} is what the call returned`), ignoring(name)] });
+    return proposal.add({
+      readings: [mapping(name, 'result', `${name} is what the call returned`), ignoringColumns(name)],
+    });
   const isNamed = role === 'success' || role === 'failed' || role === 'type';
   const mayBeData = role === 'result' || (isOfSome && proposal.cells(name).some((cell) => typeof cell === 'number'));
   if (!isNamed && (mayBeData || hasOutcomes(proposal) || isCircumstance(name))) return;
@@ -92,7 +94,7 @@ function proposeFlag(proposal: RoleProposal, name: string): void {
     mapping(name, 'failed', `${name} is true for a call that did not succeed`),
   ];
   const readings = isYesGood ? [good, bad] : [bad, good];
-  proposal.add({ readings: isNamed ? readings : [...readings, ignoring(name)], isTie: true });
+  proposal.add({ readings: isNamed ? readings : [...readings, ignoringColumns(name)], isTie: true });
 }
 
 function proposeWordsOf(proposal: RoleProposal, name: string | undefined, isFlag: boolean): void {

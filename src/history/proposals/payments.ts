@@ -4,7 +4,7 @@ import type { MappingChoice } from '../history-error.ts';
 import { meaningOf, wordOf, yesOrNo } from '../mapping/mapping.ts';
 import { PAYMENT_FIELDS, statusOfWord } from '../payment-names.ts';
 import type { Fields } from '../text/values.ts';
-import { ignoring, mapping, MAX_OUTCOMES, renaming, type RoleProposal } from './proposal.ts';
+import { ignoringColumns, mapping, MAX_OUTCOMES, renaming, type RoleProposal } from './proposal.ts';
 import { isCircumstance, isTrouble, likelyMeaning, usualField } from './vocabulary.ts';
 
 /** Nothing in a table shows whether two alike rows are a double charge or a retry. */
@@ -52,7 +52,7 @@ export function proposePaymentRows(proposal: RoleProposal): void {
   if (amount !== undefined) proposal.rows = proposal.rows.filter((row) => amount in row);
   const isStatus = (cell: unknown): boolean => statusOfWord(wordOf(cell)) !== undefined;
   if (proposal.given.rows === 'requests' && proposal.free.includes('id') && proposal.nameOf('id') === 'id')
-    proposal.add({ readings: [mapping('id', 'id', 'id is that of the charge'), ignoring('id')], isTie: true });
+    proposal.add({ readings: [mapping('id', 'id', 'id is that of the charge'), ignoringColumns('id')], isTie: true });
   proposal.choose('status', (name) => usualField(name) === 'type' && proposal.hasFewWords(name));
   proposal.choose(
     'status',
@@ -101,10 +101,10 @@ function proposeMark(proposal: RoleProposal, name: string): void {
   if (cells.every((cell) => yesOrNo(cell) !== undefined)) {
     if (!hasGaps && role === 'success' && cells.every(yesOrNo)) return;
     if (role === 'failed' && !cells.some(yesOrNo)) return;
-    const readings = role === 'success' ? [paid] : role === 'failed' ? [unpaid] : [paid, unpaid, ignoring(name)];
+    const readings = role === 'success' ? [paid] : role === 'failed' ? [unpaid] : [paid, unpaid, ignoringColumns(name)];
     proposal.add({ readings });
   } else if (hasGaps && (role === 'failed' || (role === undefined && !hasStatus)))
-    proposal.add({ readings: [unpaid, ignoring(name)] });
+    proposal.add({ readings: [unpaid, ignoringColumns(name)] });
   else if (!hasStatus && role === undefined && proposal.hasFewWords(name) && cells.length < proposal.rows.length)
-    proposal.add({ readings: [mapping(name, 'status', `${name} is the status of a payment`), ignoring(name)] });
+    proposal.add({ readings: [mapping(name, 'status', `${name} is the status of a payment`), ignoringColumns(name)] });
 }

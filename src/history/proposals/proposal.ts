@@ -2,7 +2,7 @@
 import { isPlainObject } from '../canonical.ts';
 import { parseDate, withYearFirst } from '../dates.ts';
 import type { Fix, MappingChoice } from '../history-error.ts';
-import { FIELDS, type Mapping, wordOf } from '../mapping/mapping.ts';
+import { FIELDS, type FileMapping, wordOf } from '../mapping/mapping.ts';
 import type { Fields } from '../text/values.ts';
 import { usualField } from './vocabulary.ts';
 
@@ -28,14 +28,14 @@ export class RoleProposal {
   /** The records of operations, without the messages between them once `f` is known. */
   rows: readonly Fields[];
   readonly names: readonly string[];
-  readonly given: Mapping;
+  readonly given: FileMapping;
   /** Each choice takes the first reading of the earlier ones for granted. */
   readonly choices: MappingChoice[] = [];
   readonly #fields: Map<string, string>;
   readonly #words: Map<string, string>;
   readonly #ignored: Set<string>;
 
-  constructor(records: readonly Fields[], given: Mapping) {
+  constructor(records: readonly Fields[], given: FileMapping) {
     this.rows = records;
     this.names = [...new Set(records.flatMap(Object.keys))];
     this.given = given;
@@ -131,7 +131,7 @@ export function renaming(pairs: readonly (readonly [word: string, ours: string])
   return { flags: { rename: Object.fromEntries(pairs) }, ...(condition !== undefined && { condition }) };
 }
 
-export function ignoring(...names: readonly string[]): Fix {
+export function ignoringColumns(...names: readonly string[]): Fix {
   return { flags: { ignoreField: names }, condition: `${names.join(' and ')} can be ignored` };
 }
 

@@ -1,12 +1,12 @@
 // Proposes `--map` and `--rename` for a table or a log. The cells decide the role of a column, and its name breaks ties.
 import { isPlainObject } from '../canonical.ts';
 import type { Fix, MappingChoice } from '../history-error.ts';
-import { type Mapping, meaningOf, READS, UPDATES, wordOf } from '../mapping/mapping.ts';
+import { type FileMapping, meaningOf, READS, UPDATES, wordOf } from '../mapping/mapping.ts';
 import type { Fields } from '../text/values.ts';
 import { mayBeKey } from './keys.ts';
 import { asOutcome, mayBeOutcome, proposeOutcomes, proposeResultWords, soundRows } from './outcomes.ts';
 import { KINDS_OF_ROWS, proposePaymentFields, proposePaymentRows } from './payments.ts';
-import { ignoring, isDate, mapping, MAX_OUTCOMES, renaming, RoleProposal } from './proposal.ts';
+import { ignoringColumns, isDate, mapping, MAX_OUTCOMES, renaming, RoleProposal } from './proposal.ts';
 import { proposeDurationUnit, proposeTimes, takesTurns } from './times.ts';
 import { proposeValues } from './values.ts';
 import { isCircumstance, operationFor, typeFor, usualField } from './vocabulary.ts';
@@ -19,7 +19,7 @@ import { isCircumstance, operationFor, typeFor, usualField } from './vocabulary.
  */
 export function proposeMapping(
   records: readonly Fields[],
-  given: Mapping,
+  given: FileMapping,
   operations: readonly string[],
   isExport = true,
 ): readonly MappingChoice[] {
@@ -195,7 +195,7 @@ function otherRoles(proposal: RoleProposal, name: string, needsKeys: boolean): r
 function proposeRest(proposal: RoleProposal, needsKeys: boolean): void {
   for (const name of proposal.free) {
     const readings = otherRoles(proposal, name, needsKeys);
-    if (readings.length > 0) proposal.add({ readings: [...readings, ignoring(name)] });
+    if (readings.length > 0) proposal.add({ readings: [...readings, ignoringColumns(name)] });
   }
 }
 

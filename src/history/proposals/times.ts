@@ -3,7 +3,7 @@ import { HistoryError } from '../history-error.ts';
 import { TimeParser } from '../mapping/clock.ts';
 import { DURATION_FIELDS, DURATION_UNITS, DurationField, type Span, statedDuration } from '../mapping/durations.ts';
 import { takeTurns, unitInName } from '../mapping/durations.ts';
-import type { Mapping } from '../mapping/mapping.ts';
+import type { FileMapping } from '../mapping/mapping.ts';
 import type { Fields } from '../text/values.ts';
 import { isDate, mapping, RoleProposal } from './proposal.ts';
 import { possibleUnits } from './time-unit.ts';
@@ -147,7 +147,7 @@ function fitsTurns(proposal: RoleProposal, process: string, isStart: boolean, du
 }
 
 /** Whether the clients take turns only if the one time of each call is its start. */
-export function isStampedAtStart(records: readonly Fields[], given: Mapping): boolean {
+export function isStampedAtStart(records: readonly Fields[], given: FileMapping): boolean {
   const proposal = new RoleProposal(records, given);
   const process = proposal.nameOf('process') ?? '';
   return fitsTurns(proposal, process, true) && !fitsTurns(proposal, process, false);

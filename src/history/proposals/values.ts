@@ -2,7 +2,7 @@
 import { EXPECTED, READS, UPDATES } from '../mapping/mapping.ts';
 import type { Fields } from '../text/values.ts';
 import { soundRows } from './outcomes.ts';
-import { ignoring, isDate, itemTexts, mapping, type RoleProposal } from './proposal.ts';
+import { ignoringColumns, isDate, itemTexts, mapping, type RoleProposal } from './proposal.ts';
 import { isRising } from './times.ts';
 import { usualField } from './vocabulary.ts';
 
@@ -93,7 +93,7 @@ export function proposeValues(proposal: RoleProposal, operations: readonly strin
         mapping(name, field, isSure ? undefined : conditionOf(name)),
       );
       // An increment needs no argument, and the reads may all have found nothing.
-      if (!isSure && (least > 0 || READS.test(f)) && f !== 'generate') readings.push(ignoring(best.name));
+      if (!isSure && (least > 0 || READS.test(f)) && f !== 'generate') readings.push(ignoringColumns(best.name));
       proposal.add({ readings });
     }
     if (f === 'cas' && !usable().some((name) => proposal.cells(name, own).some(Array.isArray))) {

@@ -19,7 +19,7 @@ function split(line: string): string[] {
   return words.split('\0').slice(0, -1);
 }
 
-test('any words come back as they were', () => {
+test('any words come back as they were', async () => {
   const unit = fc.constantFrom(...'ab1 \t\n\'"\\$`*?~#=!-é;&|<>(){}[],'.split(''));
   const words = fc.sample(fc.string({ unit, maxLength: 6 }), { numRuns: 500, seed: 1 });
   expect(split(quoted(...words))).toEqual(words);
