@@ -21,7 +21,7 @@ function split(line: string): string[] {
 
 test('any words come back as they were', async () => {
   const unit = fc.constantFrom(...'ab1 \t\n\'"\\$`*?~#=!-é;&|<>(){}[],'.split(''));
-  const words = fc.sample(fc.string({ unit, maxLength: 6 }), { numRuns: 500, seed: 1 });
+  const words = await fc.sample(fc.string({ unit, maxLength: 6 }), { numRuns: 500, seed: 1 });
   expect(split(quoted(...words))).toEqual(words);
 });
 
