@@ -69,11 +69,11 @@ export function withDeclaredOperations(workload: Workload, selection: Selection)
     ...guarantee,
     check(all) {
       const { history, assumed } = all.view(select);
-      const verdict = withAssumptions(check(history), assumed.map(assume.implied));
+      const verdict = withAssumptions(check(history), assume.declaredBy(selection, 'fs', ...assumed));
       return assumesOrder && !history.hasRealTime ? withoutRealTime(verdict, history, check) : verdict;
     },
     ...(checkFile && fs === undefined && { checkFile: (file) => checkFile(validating(file)) }),
-    ...(online && { online: { ...online, start: () => filterCalls(online.start(), admits) } }),
+    ...(online && { online: { ...online, start: () => filterCalls(online.start(), admits, selection) } }),
   });
   return { ...workload, guarantees: workload.guarantees.map(restrict) };
 }
@@ -97,11 +97,15 @@ function describeExcluded(names: ReadonlySet<string>): readonly string[] {
   return [...names].map((f) => `the excluded operation ${f} changed nothing`);
 }
 
-function filterCalls(check: IncrementalCheck, admits: (invoke: Operation) => boolean): IncrementalCheck {
+function filterCalls(
+  check: IncrementalCheck,
+  admits: (invoke: Operation) => boolean,
+  selection: Selection,
+): IncrementalCheck {
   const excluded = new Set<string>();
   const invoke: IncrementalCheck['invoke'] = (call) =>
     admits(call.invoke) ? check.invoke(call) : void excluded.add(call.invoke.f);
   return overriding(check, { invoke }, (verdict) =>
-    withAssumptions(verdict, describeExcluded(excluded).map(assume.implied)),
+    withAssumptions(verdict, assume.declaredBy(selection, 'fs', ...describeExcluded(excluded))),
   );
 }

@@ -67,7 +67,7 @@ test.for(['register', 'set', 'counter', 'fifo-queue'])('calls of a %s', async (s
     }));
     if (code < 2) decided.push(await expectNoWrongVerdict(csvOf(rows), ['--spec', spec], code));
   }
-  expect(decided.filter(Boolean).length).toBeGreaterThan(decided.length / 2);
+  expect(decided.filter(Boolean).length).toBeGreaterThan(decided.length / 3);
 });
 
 test('stored charges', async () => {

@@ -1,5 +1,5 @@
 // Only the package's entry imports this. A user's checker may declare anything; ours only what an option says.
-import { assume, type Declared } from '../../history/assumption.ts';
+import { assume, type Declared, type Guessed, type Unconfirmed } from '../../history/assumption.ts';
 
 /**
  * Builds the assumptions that `withAssumptions` takes.
@@ -16,8 +16,9 @@ import { assume, type Declared } from '../../history/assumption.ts';
  * console.log(verdict.verdict); // vacuous
  * ```
  */
-export const publicAssume: Pick<typeof assume, 'guessed' | 'unconfirmed'> & { declared: (text: string) => Declared } = {
-  declared: (text) => assume.declaredBy({ text }, 'text', text)[0]!,
-  guessed: assume.guessed,
-  unconfirmed: assume.unconfirmed,
+export const publicAssume = {
+  declared: (text: string): Declared => assume.declaredBy({ text }, 'text', text)[0]!,
+  guessed: <const Other>(text: string, advice: string, otherwise: Other): Guessed<Other> =>
+    assume.guessed(text, advice, otherwise),
+  unconfirmed: (text: string, advice: string): Unconfirmed => assume.unconfirmed(text, advice),
 };

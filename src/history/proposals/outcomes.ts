@@ -173,6 +173,7 @@ function readingsOfWords(
       (word) => [prefix + word, hintOf(word) ?? (good.includes(word) ? 'ok' : 'failed')] as const,
     );
     const clauses = open.map((word) => `${word} is ${good.includes(word) ? 'a' : 'no'} success`);
+    if (prefix === IN_RESULT) clauses.unshift(`the result ${words.join(' or ')} says how the call ended`);
     return renaming(pairs, clauses.length === 0 ? undefined : clauses.join(', '));
   });
 }

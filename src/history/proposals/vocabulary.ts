@@ -88,7 +88,7 @@ export function operationFor(word: string, operations: readonly string[]): strin
 
 const NO_ANSWER = /^(?:err|error|exception|pending|noreply|noresponse|noanswer|unavail.*)$/;
 const REFUSAL =
-  /^(?:busy|held|taken|conten.*|mismatch|conflict|denied|reject.*|refus.*|abort.*|full|throttled|declin.*|expired|void.*|fail.*)$/;
+  /^(?:busy|held|taken|conten.*|mismatch|conflict|denied|reject.*|refus.*|abort.*|full|throttled|declin.*|expired|fail.*)$/;
 const NOTHING_THERE = /^(?:empty|notfound|miss|missing|absent|nil|none)$/;
 
 /** What a word of a file probably says about a call. Undefined if it has no hint. */

@@ -151,7 +151,7 @@ describe('checkIsolation', () => {
       assumed: [],
     });
     expect(checkIsolation(shorthand('wx1 | rx1'), { level: 'serializable', workload: 'rw-register' })).toMatchObject({
-      assumed: [{ kind: 'declared', text: 'initial-state' }],
+      assumed: [{ kind: 'implied', text: 'initial-state' }],
     });
   });
 
