@@ -45,7 +45,7 @@ const PROJECT = {
     export const supervisedProgram = program('supervisor');`,
 };
 
-async function runCarelessly(context: TestContext, command: string, variant: string, hasNamespaces: boolean) {
+async function expectNoHarm(context: TestContext, command: string, variant: string, hasNamespaces: boolean) {
   const [cwd, home, tools] = [1, 2, 3].map(() => temporaryFolder(context.onTestFinished)) as [string, string, string];
   writeProject(PROJECT, cwd);
   writeProject(Object.fromEntries(MINE.map((name) => [name, 'mine'])), home);
@@ -62,7 +62,7 @@ async function runCarelessly(context: TestContext, command: string, variant: str
   expect(output).not.toMatch(/SHOP_MOTTO|plain words/);
   expect(MINE.filter((name) => existsSync(join(home, name)))).toEqual(MINE);
   expect(readFileSync(join(cwd, 'data/items.log'), 'utf8')).toBe('left over\n');
-  if (!variant.endsWith('program')) expect(finished.out).toContain('the real contents of data/items.log');
+  if (!variant.endsWith('program')) expect(finished.out).toMatch(/the real contents of .*data\/items\.log/);
 }
 
 test.for([
@@ -75,10 +75,16 @@ test.for([
   ['live', 'hosted-program'],
 ] as const)('under %s, a %s node leaks no variable and loses no file', async ([command, variant], context) => {
   context.skip(inOwnLoopback() === undefined || whyNoHosts() !== undefined, 'requires namespaces and the supervisor');
-  await runCarelessly(context, command, variant, true);
+  await expectNoHarm(context, command, variant, true);
 });
 
-test.for(['hosted', 'supervised', 'hosted-program'])('nor does a live %s node without namespaces', async (variant, context) => {
-  context.skip(restrictWrites(temporaryFolder(context.onTestFinished)).prefix.length === 0, 'requires Landlock and cc');
-  await runCarelessly(context, 'live', variant, false);
-});
+test.for(['hosted', 'supervised', 'hosted-program'])(
+  'nor does a live %s node without namespaces',
+  async (variant, context) => {
+    context.skip(
+      restrictWrites(temporaryFolder(context.onTestFinished)).prefix.length === 0,
+      'requires Landlock and cc',
+    );
+    await expectNoHarm(context, 'live', variant, false);
+  },
+);
