@@ -18,7 +18,7 @@ function nameFrom(random: Random, ...usual: readonly string[]): string {
 
 function csvOf(rows: readonly Row[]): string {
   const cellOf = (cell: unknown) =>
-    typeof cell === 'object' && cell !== null ? `"${JSON.stringify(cell)}"` : String((cell as string | null) ?? '');
+    typeof cell === 'object' && cell !== null ? `"${JSON.stringify(cell)}"` : ((cell as string | number | null) ?? '');
   return [Object.keys(rows[0]!), ...rows.map(Object.values)].map((cells) => `${cells.map(cellOf).join()}\n`).join('');
 }
 
