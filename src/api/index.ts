@@ -174,7 +174,7 @@ export { boundedStaleness, type StalenessOptions } from '../checkers/staleness/c
 export { type StalenessBound, type VersionOptions, visibility } from '../checkers/staleness/stale-reads.ts';
 export { externalConsistency, type TimestampedNames } from '../checkers/timestamps/external-consistency.ts';
 export { withAssumptions } from '../checkers/core/assumptions.ts';
-export { assume } from '../history/assumption.ts';
+export { publicAssume as assume } from '../checkers/core/public-assume.ts';
 export { type Anomaly, type Assumption, type Verdict, type VerdictKind, verdictOf } from '../checkers/core/verdict.ts';
 export { invariant } from '../services/definition/invariants/invariant.ts';
 export type {
@@ -223,8 +223,8 @@ export type { ProgressOptions } from '../checkers/progress/fault-windows.ts';
 export type { SessionGuarantee } from '../checkers/sessions/check-session-guarantees.ts';
 export type { Capabilities } from '../definition/systems/capabilities.ts';
 export type { TestGuarantee } from '../services/definition/tests/call-types.ts';
-export type { TimeUnit } from '../history/clock.ts';
-export type { Format } from '../history/format.ts';
+export type { TimeUnit } from '../history/mapping/clock.ts';
+export type { Format } from '../history/formats/format.ts';
 export type { ReadOptions } from '../history/input.ts';
 export type { FaultModel, OutsideFault, TestFaultLimits } from '../nemesis/fault-model.ts';
 export type { PartitionShape } from '../nemesis/partition-shapes.ts';

@@ -3,7 +3,7 @@ import { canonicalText, identityOf } from '../../history/canonical.ts';
 import type { History } from '../../history/history.ts';
 import { cite, type Sentence, sentence } from '../../history/text/sentence.ts';
 import { checkOptions, is, type Schema } from '../../support/options.ts';
-import { quoted } from '../../support/shell-words.ts';
+import { quotedFlag } from '../../support/shell-words.ts';
 import { type InitialValues, nameOfKey } from '../core/operations/initial-values.ts';
 import { withOtherType } from '../core/operations/values.ts';
 import { type Exercised, type Verdict, withinHeap } from '../core/verdict.ts';
@@ -171,7 +171,9 @@ export function checkTransactions(transactions: Transactions, options: Isolation
     refuted: placement.refuted(),
     ...(undecided.length > 0 ? { undecided } : {}),
   };
-  const assumed = [...(options.workload === 'list-append' ? [] : namesOf(options.assume)), ...transactions.assumed];
+  const ofVersions = options.workload === 'list-append' ? [] : namesOf(options.assume);
+  const declared = assume.declaredBy(options, 'assume', ...ofVersions);
+  const implied = [...(declared.length > 0 ? [] : ofVersions), ...transactions.assumed].map(assume.implied);
   // Skip the search for lost appends if strong-read-committed holds, since any lost append would violate that level.
   const loss = placement.verdictOf('strong-read-committed') === 'holds' ? undefined : warnOfLoss(analysis, verdict);
   const isCurrent = placement.verdictOf('strict-serializable') === 'holds';
@@ -179,7 +181,7 @@ export function checkTransactions(transactions: Transactions, options: Isolation
   const common = {
     exercised,
     ...(options.allLevels === true && { levels }),
-    assumed: assumed.map(assume.declared),
+    assumed: [...declared, ...implied],
     ...(warning === undefined ? {} : { warnings: [warning] }),
   };
   if (verdict === 'violated') {
@@ -327,10 +329,10 @@ function hintOnInitial(transactions: Transactions): string | undefined {
   // which would be read as a map of keys.
   const canBeShared = !value.startsWith('{') && !hasValue((one) => one instanceof ReadCondition && one !== ABSENT);
   if (canBeShared && firsts.every((first) => first.value === value))
-    return `${value} was read before any transaction wrote it; if all keys start with this value, pass --initial ${quoted(value)} (option \`initial\`)`;
+    return `${value} was read before any transaction wrote it; if all keys start with this value, pass ${quotedFlag('--initial', value)} (option \`initial\`)`;
   if (values.length > MAX_LISTED_KEYS || !values.every(({ isEarly }) => isEarly)) return undefined;
   const byKey = values.map((first) => `${JSON.stringify(nameOfKey(keys[first.key]))}:${first.value}`);
-  return `some values were read before any transaction wrote them; if the keys start with these, pass --initial ${quoted(`{${byKey.join(',')}}`)} (option \`initial\`)`;
+  return `some values were read before any transaction wrote them; if the keys start with these, pass ${quotedFlag('--initial', `{${byKey.join(',')}}`)} (option \`initial\`)`;
 }
 
 /** Returns undefined if a value seems to change type between write and read, since that is a different problem. */
