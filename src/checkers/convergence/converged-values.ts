@@ -158,6 +158,7 @@ export function convergedValues(options: ConvergedValuesOptions): Guarantee {
       'lost-write': 'An acknowledged write was gone after recovery, although nothing can have replaced it.',
       'replaced-value': 'After recovery, a key had a value that had been replaced or removed.',
     },
+    mayBeLate: ['lost-write', 'replaced-value'],
     check: (history) => check(history, options),
   };
 }

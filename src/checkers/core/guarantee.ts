@@ -32,6 +32,11 @@ export interface Guarantee {
   readonly mentions?: readonly string[];
   /** Every kind of anomaly that `check` can report, with a one-sentence description. */
   readonly anomalies: Readonly<Record<string, string>>;
+  /**
+   * The anomalies that a final read shows if a replica is merely behind. A simulation then tries a longer recovery, and
+   * reports `late` if that cures them. Default: all for a `property` of convergence, and otherwise none.
+   */
+  readonly mayBeLate?: readonly string[];
   /** Checks a history. Must be deterministic: the same history always gets the same verdict. */
   readonly check: (history: History) => Verdict;
   /** Returns notes on what the check skipped or tolerated. They appear in the result, whatever the verdict. */

@@ -22,6 +22,8 @@ export type Exercised = Readonly<Record<string, number>>;
 export interface Anomaly extends Sentence {
   /** The established name of the anomaly: `stale-read`, `lost-update`, `G-single` … */
   readonly kind: string;
+  /** If `kind` is `late`: what the anomaly was taken for at the time of the final reads, such as `lost`. */
+  readonly seemed?: string;
   /** The impact on users, for cases where the guarantee's description of `kind` is too general or inaccurate. */
   readonly headline?: Sentence;
   /** Set if the check has grouped its anomalies by cause: a short name, such as `cancel + pay in orders`. */

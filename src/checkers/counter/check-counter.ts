@@ -75,6 +75,7 @@ export function counterBounds(options: { readonly eventual?: boolean } & FinalRe
       'diverged-reads': 'Final reads of a counter returned different values.',
       ...(eventual && { 'impossible-sum': 'A counter had a value that no combination of its additions produces.' }),
     },
+    ...(eventual && { mayBeLate: ['lost-addition', 'excess', 'impossible-sum', 'diverged-reads'] }),
     ...checkedOnline(
       `two sums${eventual ? ', the timed-out amounts, the last read of each replica' : ''} and the operations since the oldest open one`,
       () => new CounterCheck(eventual, options),

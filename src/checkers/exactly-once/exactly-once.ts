@@ -52,6 +52,7 @@ export function exactlyOnce(options: ExactlyOnceOptions): Guarantee {
       ...[reads, deliveries].map((one) => (one === undefined || one.observed ? [] : one.f)),
     ].flat(),
     anomalies: Object.fromEntries(anomaliesOf(options)),
+    ...(reads?.complete !== 'every' && { mayBeLate: ['lost'] }),
     ...checkedOnline(
       `every request and delivery, since either can be repeated at any time, and ${order === undefined ? 'the latest read of each scope' : 'every read'}`,
       () => startExactlyOnce(options),

@@ -18,6 +18,7 @@ export const NO_LOST_RECORD: LogGuarantee = {
     'lost-write': 'An acknowledged record was never polled, although consumers read past its offset.',
     unseen: 'An acknowledged record was missing when consumers read its partition to the end.',
   },
+  mayBeLate: ['unseen'],
   usesRetention: true,
   check: checkNoLostRecord,
 };

@@ -36,6 +36,7 @@ export function setFull(options: FinalReadOptions = {}): Guarantee {
       unexpected: 'A read returned an element that no client had added.',
       'aborted-read': 'A read returned an element although its addition failed.',
     },
+    mayBeLate: ['lost'],
     ...checkedOnline('every element and the latest read of each node', () => new SetCheck(options)),
   };
 }

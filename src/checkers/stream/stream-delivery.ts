@@ -29,6 +29,7 @@ export function streamDelivery(options: { readonly atLeastOnce?: boolean } & Fin
     evidence: 'black-box',
     fields: ['final?'],
     parameters: { atLeastOnce },
+    mayBeLate: ['lost'],
     anomalies: {
       lost: 'A consumer never received an acknowledged item, although it read past that position.',
       phantom: 'The stream contained an item that nobody had published.',

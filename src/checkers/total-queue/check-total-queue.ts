@@ -49,6 +49,7 @@ export function totalQueue(options: { readonly atLeastOnce?: boolean } & FinalRe
     evidence: 'black-box',
     fields: ['final?'],
     parameters: { atLeastOnce },
+    mayBeLate: ['lost', 'not-redelivered'],
     anomalies: {
       lost: 'An acknowledged item was never dequeued, although the queue was drained.',
       ...(atLeastOnce

@@ -21,6 +21,7 @@ import { stuckDeadlineOf } from './stuck-runs.ts';
 
 const STEPS_PER_OPERATION = 5_000;
 const STEPS_PER_SECOND = 100_000;
+const STEPS_PER_IDLE_SECOND = 10_000;
 const MIN_STEPS = 1_000_000;
 const SLICES_PER_TIMEOUT = 10;
 
@@ -63,7 +64,8 @@ export const MODEL_RUNNER: Runner = {
 function runModel(plan: Plan, context: RunContext, timeout: StepTimeout): RunOutput {
   const { system } = context;
   let uncalledOverrides: readonly string[] = [];
-  const maxSteps = system.maxSteps ?? defaultMaxSteps(plan);
+  const idleSteps = ((context.extraRecoveryMicros ?? 0) / MICROS_PER_SECOND) * STEPS_PER_IDLE_SECOND;
+  const maxSteps = (system.maxSteps ?? defaultMaxSteps(plan)) + idleSteps;
   const output = runPhases(plan, context, (simulation, phases) => {
     const run = (): void => {
       const { kernel } = simulation;

@@ -18,7 +18,6 @@ import { NO_OVER_REFUND } from './checks/no-over-refund.ts';
 import { paymentRules } from './checks/payment-rules.ts';
 import { DECLINED, PAYMENTS, type Terms } from './checks/payments.ts';
 import { rateLimits } from './checks/rate-limits.ts';
-import { DEAF_LOCK_HOLDER } from './limitations.ts';
 import { VOCABULARY } from './operations.ts';
 
 export const TERMS: Terms = {
@@ -62,7 +61,7 @@ export const CLAIM: Claim = {
     LIVENESS,
   ],
   failoverMicros: 3_000_000,
-  limitations: ['slow-leader', DEAF_LOCK_HOLDER],
+  limitations: ['slow-leader'],
   tradeoffs: [],
   faultModel: {
     faults: [...EVERYDAY_FAULTS, 'slow-dependency'],

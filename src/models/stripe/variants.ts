@@ -45,15 +45,20 @@ export const VARIANTS: readonly VariantDefinition<Config>[] = [
     preset: 'none',
     overrides: [
       class extends DatabaseServer {
-        protected override *execute(manager: TransactionManager, message: Transact, now: number): Task<Outcome> {
+        protected override *execute(
+          manager: TransactionManager,
+          message: Transact,
+          client: string,
+          now: number,
+        ): Task<Outcome> {
           const claim = message.argument as ClaimArgument;
           if (message.procedure !== 'claim-key' || claim.isCompleting)
-            return yield* super.execute(manager, message, now);
+            return yield* super.execute(manager, message, client, now);
           const keys = (tx: Transaction): Keys => new Keys({ tx, now, config: this.config });
-          const found = yield* manager.run('look-up-key', 'read committed', (tx) => keys(tx).lookUp(claim));
+          const found = yield* manager.run('look-up-key', 'read committed', client, (tx) => keys(tx).lookUp(claim));
           if (found.status === 'committed' && found.result.status === 'absent')
-            return yield* manager.run('claim-key', 'read committed', (tx) => keys(tx).open(claim));
-          return yield* super.execute(manager, message, now);
+            return yield* manager.run('claim-key', 'read committed', client, (tx) => keys(tx).open(claim));
+          return yield* super.execute(manager, message, client, now);
         }
       },
     ],
@@ -74,10 +79,15 @@ export const VARIANTS: readonly VariantDefinition<Config>[] = [
         }
       },
       class extends DatabaseServer {
-        protected override *execute(manager: TransactionManager, message: Transact, now: number): Task<Outcome> {
-          if (message.procedure !== FORGET_KEY) return yield* super.execute(manager, message, now);
+        protected override *execute(
+          manager: TransactionManager,
+          message: Transact,
+          client: string,
+          now: number,
+        ): Task<Outcome> {
+          if (message.procedure !== FORGET_KEY) return yield* super.execute(manager, message, client, now);
           const { key, attempt } = message.argument as AttemptArgument;
-          return yield* manager.run(FORGET_KEY, 'read committed', function* (tx) {
+          return yield* manager.run(FORGET_KEY, 'read committed', client, function* (tx) {
             if ((yield* tx.lock<KeyRow>(KEYS, key))?.attempt === attempt) yield* tx.put(KEYS, key, null);
             return true;
           });

@@ -27,10 +27,12 @@ export function signatureOf(
   return wanted ?? (requested === undefined ? signatures[0] : undefined);
 }
 
-/** The first witness of this failure; undefined if the run doesn't have it. */
+/** The first witness of this failure; undefined if the run doesn't have it. A loss may turn out to be only late. */
 export function findAnomaly({ guarantees }: ClaimResult, { guarantee, kind }: Signature): Anomaly | undefined {
   const verdict = guarantees.find(({ name }) => name === guarantee)?.verdict;
-  return verdict?.verdict === 'violated' ? verdict.anomalies.find((anomaly) => anomaly.kind === kind) : undefined;
+  return verdict?.verdict === 'violated'
+    ? verdict.anomalies.find((anomaly) => anomaly.kind === kind || anomaly.seemed === kind)
+    : undefined;
 }
 
 /** The first anomaly of each violated guarantee. */

@@ -42,7 +42,7 @@ export class Database {
   begin<R>(level: IsolationLevel, body: Body<R>): { readonly value: TransactionResult<R> | undefined } {
     return this.#host.spawn(
       'transaction',
-      this.#manager.run('transaction', level, (tx) => body(tx, this.#host)),
+      this.#manager.run('transaction', level, 'client', (tx) => body(tx, this.#host)),
     );
   }
 

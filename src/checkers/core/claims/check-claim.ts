@@ -12,6 +12,7 @@ import { withAssumptions } from '../assumptions.ts';
 import type { Guarantee } from '../guarantee.ts';
 import { INVARIANTS, isBrokenInvariant, NO_LIVELOCK } from '../implicit-guarantees.ts';
 import { checkIncomplete, orUnknown } from '../incomplete.ts';
+import { namingLateness } from '../lateness.ts';
 import { type Verdict, verdictOnRun, withoutCertificate, withinHeap } from '../verdict.ts';
 import { computeAvailabilityCost } from './availability-cost.ts';
 import type { GuaranteeResult, ClaimResult } from './claim-result.ts';
@@ -72,7 +73,15 @@ function listedGuarantees({ guarantees }: CheckedClaim, history: History): reado
 }
 
 function guarded(guarantee: Guarantee): Guarantee {
-  return { ...guarantee, check: (history) => withinHeap(() => guarantee.check(history)) };
+  return {
+    ...guarantee,
+    check: (history) =>
+      namingLateness(
+        guarantee,
+        history,
+        withinHeap(() => guarantee.check(history)),
+      ),
+  };
 }
 
 function whyCutShort(history: History): string | undefined {

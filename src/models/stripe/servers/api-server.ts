@@ -8,6 +8,7 @@ import type {
   Cancel,
   PostPayment,
   PostTransaction,
+  Selected,
   StripeMessage,
   SweepDue,
 } from './messages.ts';
@@ -39,9 +40,10 @@ export class ApiServer extends Component<ApiOptions> implements Program {
     this.host.spawn('finish stalled payments', this.#finishStalled());
   }
 
-  receive(request: Request<ApiRequest | Cancel | SweepDue>): void {
+  receive(request: Request<ApiRequest | Cancel | SweepDue | Selected>): void {
     const { kind, message } = request;
     if (kind === 'cancel') this.#cancelled.add(message.request);
+    else if (kind === 'selected') request.reply(true);
     else if (kind === 'sweep-due') this.#sweepDue.notify();
     else if (kind === 'post-payment') this.#serve(request, message.order.merchant, false, this.#pay(message));
     else this.#serve(request, message.merchant, message.key === null, this.#transact(message));

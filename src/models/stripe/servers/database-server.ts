@@ -3,7 +3,7 @@ import type { Host, Program, Request, Task } from 'capcheck/unstable/simulation'
 import { BROKER, CLOCK_MARGIN_MICROS, type Config, DELIVERY_TRY_MICROS } from './config.ts';
 import { verifyTables } from './invariants.ts';
 import { type KeyRow, KEYS, Keys, OUTBOX } from './keys.ts';
-import type { ChargeEvent, Deliver, SweepDue } from './messages.ts';
+import type { ChargeEvent, Deliver, Selected, SweepDue } from './messages.ts';
 import { type AuthorizationRow, AUTHORIZATIONS } from './payments.ts';
 import { levelOf, runProcedure, type Transact, type TransactReply } from './procedures.ts';
 import { TransactionManager, type TransactionResult } from './transactions.ts';
@@ -13,14 +13,14 @@ import { TransactionManager, type TransactionResult } from './transactions.ts';
  * servers (`completers`) when there is background work, such as a stalled payment to finish.
  */
 export class DatabaseServer extends ReplicatedRowStore implements Program {
-  readonly #host: Host<Deliver | SweepDue | PrimaryBackupMessage>;
+  readonly #host: Host<Deliver | Selected | SweepDue | PrimaryBackupMessage>;
   readonly #completers: readonly string[];
   protected readonly config: Config;
   #transactions: TransactionManager | undefined = undefined;
   #relay: OutboxRelay<ChargeEvent> | undefined = undefined;
 
   constructor(
-    host: Host<Deliver | SweepDue | PrimaryBackupMessage>,
+    host: Host<Deliver | Selected | SweepDue | PrimaryBackupMessage>,
     members: readonly string[],
     completers: readonly string[],
     config: Config,
@@ -40,7 +40,7 @@ export class DatabaseServer extends ReplicatedRowStore implements Program {
     const { kind, message } = request;
     if (kind !== 'transact') return this.log.receive(request);
     this.log.lease.wake();
-    this.#host.serve(request, this.#transact(message), message.procedure);
+    this.#host.serve(request, this.#transact(message, request.from), message.procedure);
   }
 
   protected opened(isAfterAnother: boolean): void {
@@ -88,22 +88,23 @@ export class DatabaseServer extends ReplicatedRowStore implements Program {
     this.#host.observe('backlog', { queue: 'outbox', pending });
   }
 
-  *#transact(message: Transact): Task<TransactReply> {
+  *#transact(message: Transact, client: string): Task<TransactReply> {
     const transactions = this.#transactions;
     const { serving, options } = this.log;
     if (transactions === undefined || serving === undefined) return this.notLeading;
     const now = this.#host.now();
     const underLease = { group: options.group, ballot: serving.token, at: now - CLOCK_MARGIN_MICROS };
-    return { ...(yield* this.execute(transactions, message, now)), underLease };
+    return { ...(yield* this.execute(transactions, message, client, now)), underLease };
   }
 
   /** Runs a stored procedure in one transaction. */
   protected execute(
     manager: TransactionManager,
     { procedure, argument }: Transact,
+    client: string,
     now: number,
   ): Task<TransactionResult<unknown>> {
-    return manager.run(procedure, levelOf(procedure, this.config), (tx) =>
+    return manager.run(procedure, levelOf(procedure, this.config), client, (tx) =>
       runProcedure(tx, procedure, argument, new Keys({ tx, now, config: this.config })),
     );
   }

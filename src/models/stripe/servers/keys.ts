@@ -90,12 +90,15 @@ export interface Sweep {
 export class Keys extends Component<{ tx: Transaction; now: number; config: Config }> {
   /**
    * Atomic phase 1: locks the key for this attempt. Fails if the key already has an answer, was used with different
-   * parameters, or is locked by another attempt.
+   * parameters, or is locked by another attempt. As in the published design, the API server must receive the key's row
+   * before it writes, so one that hears nothing from the database takes no lock.
    */
   *claim(argument: ClaimArgument): Task<Claim> {
     const { attempt, isCompleting } = argument;
     const found = yield* this.lookUp(argument);
-    if (found.status === 'absent' && !isCompleting) return yield* this.open(argument);
+    const isNew = found.status === 'absent' && !isCompleting;
+    if (isNew || found.status === 'claimed') yield* this.tx.awaitClient();
+    if (isNew) return yield* this.open(argument);
     if (found.status !== 'claimed') return found;
     const row: KeyRow = { ...found.row, attempt, lockedUntil: this.now + this.config.keyLeaseMicros };
     yield* this.save(row);

@@ -142,6 +142,9 @@ export interface Deliver extends Message<'deliver', true> {
  */
 export type SweepDue = Message<'sweep-due'>;
 
+/** Database → API server: the result of a `SELECT` in an open transaction. The reply stands for the next statement. */
+export type Selected = Message<'selected', true>;
+
 export type ApiRequest = PostPayment | PostTransaction;
 
 export type NetworkMessage = MoveMoney | Reverse | GetStatement;

@@ -1,5 +1,7 @@
 import { Component, type ReplicatedRowStore, type RowStore } from 'capcheck/unstable/parts';
 import { Condition, type Host, type Task } from 'capcheck/unstable/simulation';
+import { IDLE_IN_TRANSACTION_MICROS } from './config.ts';
+import type { Selected } from './messages.ts';
 
 /**
  * Isolation levels as PostgreSQL implements them: `read committed` reads the latest commit at each statement;
@@ -64,7 +66,7 @@ interface Footprint {
 }
 
 /** Runs transactions concurrently on the database primary, using snapshots and row locks. */
-export class TransactionManager extends Component<{ host: Host; store: Store; verify: Verifier }> {
+export class TransactionManager extends Component<{ host: Host<Selected>; store: Store; verify: Verifier }> {
   /** The holder of each row lock. */
   readonly locks: Map<string, Transaction> = new Map();
   readonly released: Condition = new Condition(this.host, 'a row lock');
@@ -84,9 +86,16 @@ export class TransactionManager extends Component<{ host: Host; store: Store; ve
   /**
    * Runs a transaction. Its locks are released as soon as its record is appended to the log. The call returns once that
    * record, and all data the transaction may have read, is durable on both the primary and the standby.
+   *
+   * @param client the server that began it
    */
-  *run<R>(type: string, level: IsolationLevel, body: (tx: Transaction) => Task<R>): Task<TransactionResult<R>> {
-    const transaction = new Transaction(this, level);
+  *run<R>(
+    type: string,
+    level: IsolationLevel,
+    client: string,
+    body: (tx: Transaction) => Task<R>,
+  ): Task<TransactionResult<R>> {
+    const transaction = new Transaction(this, level, client);
     this.#running.add(transaction);
     try {
       const result = yield* body(transaction);
@@ -244,10 +253,12 @@ export class Transaction {
   readonly changes: Map<string, Change> = new Map();
   readonly locked: string[] = [];
   readonly #manager: TransactionManager;
+  readonly #client: string;
   readonly level: IsolationLevel;
   #waitsFor: Transaction | undefined = undefined;
 
-  constructor(manager: TransactionManager, level: IsolationLevel) {
+  constructor(manager: TransactionManager, level: IsolationLevel, client: string) {
+    this.#client = client;
     this.#manager = manager;
     this.level = level;
     this.snapshot = manager.commits;
@@ -256,6 +267,12 @@ export class Transaction {
   /** Marks a step of this transaction in the sequence diagram of reports. */
   annotate(describe: () => string): void {
     this.#manager.host.annotate('step', () => ({ text: describe() }));
+  }
+
+  /** In an interactive transaction: returns the selected rows to the client, and waits for its next statement. */
+  *awaitClient(): Task<void> {
+    const next = yield* this.#manager.host.call(this.#client, { kind: 'selected' }, IDLE_IN_TRANSACTION_MICROS);
+    if (next === undefined) throw new AbortedError('idle for too long');
   }
 
   /** `SELECT` by primary key. The table determines the type of the row. */

@@ -1,0 +1,53 @@
+// Tells a late write from a lost one. A simulated run repeats exactly, so a second run with a longer recovery shows what
+// the first would have gone on to do. Reading again in the first run would not, since a read may itself repair a replica.
+import type { ClaimResult } from '../../checkers/core/claims/claim-result.ts';
+import type { Guarantee } from '../../checkers/core/guarantee.ts';
+import { type Lateness, seemsLate } from '../../checkers/core/lateness.ts';
+import { startsFinalPhase } from '../../checkers/core/operations/final-reads.ts';
+import type { Run } from '../../definition/run.ts';
+import { capabilitiesOf, isExact } from '../../definition/systems/look-up.ts';
+import type { System } from '../../definition/systems/system.ts';
+import { History } from '../../history/history.ts';
+import { attempt } from '../../support/attempt.ts';
+import { MICROS_PER_SECOND } from '../../support/units.ts';
+
+const MAX_EXTRA_MICROS = 600 * MICROS_PER_SECOND;
+
+/**
+ * Returns the run itself, unless a longer recovery cures one of its violations. Its history then records how long.
+ *
+ * @param rerun repeats the run with this much more time to recover
+ */
+export function measureLateness(
+  system: System,
+  run: Run,
+  { guarantees: results }: ClaimResult,
+  rerun: (extraMicros: number) => Run | undefined,
+): Run {
+  const { guarantees, recoveryMicros: allowedMicros } = system.claim;
+  const suspects = guarantees.filter((guarantee) =>
+    results.some(({ name, verdict }) => name === guarantee.name && seemsLate(guarantee, verdict)),
+  );
+  if (suspects.length === 0 || !run.isSimulated || !isExact(system) || run.ending !== undefined) return run;
+  const reruns = new Map<number, Run | undefined>();
+  const isCured = (guarantee: Guarantee, extraMicros: number): boolean => {
+    const patient = reruns.getOrInsertComputed(extraMicros, rerun);
+    if (patient === undefined || patient.ending !== undefined) return false;
+    const verdict = attempt(() => guarantee.check(patient.history));
+    return verdict?.verdict === 'holds' || (verdict?.verdict === 'violated' && !seemsLate(guarantee, verdict));
+  };
+  const neededFor = (guarantee: Guarantee): number => {
+    let micros = Math.max(2 * allowedMicros, MICROS_PER_SECOND);
+    while (micros - allowedMicros < MAX_EXTRA_MICROS && !isCured(guarantee, micros - allowedMicros)) micros *= 2;
+    return Math.min(micros, allowedMicros + MAX_EXTRA_MICROS);
+  };
+  const late = suspects.filter((guarantee) => isCured(guarantee, MAX_EXTRA_MICROS));
+  if (late.length === 0) return run;
+  const lateness: Lateness = {
+    allowedMicros,
+    option: capabilitiesOf(system).isWhiteBox ? 'recoveryMicros' : 'recoveryMillis',
+    neededMicros: Object.fromEntries(late.map((guarantee) => [guarantee.name, neededFor(guarantee)])),
+  };
+  const entries = run.history.operations.map((entry) => (startsFinalPhase(entry) ? { ...entry, lateness } : entry));
+  return { ...run, history: new History(entries) };
+}
