@@ -27,7 +27,8 @@ function mayBeLate({ mayBeLate: kinds, property }: Guarantee, { kind }: Anomaly)
 }
 
 /** Renames the anomalies that the history shows to be only late. */
-export function namingLateness(guarantee: Guarantee, history: History, verdict: Verdict): Verdict {
+export function namingLateness<V extends Verdict>(guarantee: Guarantee, history: History, verdict: V): V {
+  // A user's check may return anything.
   if (verdict?.verdict !== 'violated') return verdict;
   const lateness = history.nemesis().find(startsFinalPhase)?.['lateness'] as Lateness | undefined;
   const needed = lateness?.neededMicros?.[guarantee.name];

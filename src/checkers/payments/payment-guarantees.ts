@@ -112,6 +112,7 @@ export function paymentGuarantees(design: PaymentDesign, hasProvider: boolean): 
     requests: { f: 'charge', id: 'amount', finalErrors: [DECLINED] },
     deliveries: { f: effectF('charge'), observed: true, id: 'amount' },
     requireRepeat: true,
+    words: { noun: sentence`the payment of`, verb: sentence`charged` },
   });
   // A status may be allowed to differ between replies, but it always says whether money moved.
   const ignored = ignoreFields.flatMap((name) => (name === 'order' ? ORDER_FIELDS : name === 'status' ? [] : [name]));

@@ -2,8 +2,8 @@ import type { Run } from '../../definition/run.ts';
 import type { System } from '../../definition/systems/system.ts';
 import { attempt } from '../../support/attempt.ts';
 import { simulate } from '../plans/run-plan.ts';
-import { checkOne } from '../shrink/probe.ts';
-import { findAnomaly, type Signature } from '../shrink/signature.ts';
+import { showsFailure } from '../shrink/probe.ts';
+import type { Signature } from '../shrink/signature.ts';
 
 /** The search ends at either limit. */
 const BUDGET = { runs: 80, events: 1_500_000 };
@@ -30,8 +30,7 @@ export function neededMessages(
       return disturbed.has(label);
     };
     runsLeft--;
-    const check = () => checkOne(system, simulate(system, plan, { disturbs }), signature.guarantee);
-    return attempt(() => findAnomaly(check(), signature)) !== undefined;
+    return attempt(() => showsFailure(system, simulate(system, plan, { disturbs }), signature)) === true;
   };
   if (plan.faults.length === 0 || suspects.length === 0 || runsLeft === 0 || !failsWithOnly(suspects)) return [];
   // The others owe their fate to something else, such as a partition.

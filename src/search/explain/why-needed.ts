@@ -9,8 +9,8 @@ import type { IsCited } from '../../history/text/vocabulary.ts';
 import { Wording } from '../../history/text/wording.ts';
 import { NANOS_PER_MICRO } from '../../support/units.ts';
 import { simulate } from '../plans/run-plan.ts';
-import { checkOne } from '../shrink/probe.ts';
-import { findAnomaly, type Signature } from '../shrink/signature.ts';
+import { showsFailure } from '../shrink/probe.ts';
+import type { Signature } from '../shrink/signature.ts';
 
 /** A failing run with a trace, and what its anomaly cites. */
 interface Failure {
@@ -27,7 +27,7 @@ export function whyNeeded(system: System, failure: Failure, without: Plan): stri
   let other: Run;
   try {
     other = simulate(system, without, { trace: true });
-    if (findAnomaly(checkOne(system, other, signature.guarantee), signature) !== undefined)
+    if (showsFailure(system, other, signature))
       return 'The run also fails without it, but shrinking could not show that the same bug is to blame.';
   } catch {
     return 'Without it, the model or its check throws an error.';

@@ -17,12 +17,14 @@ const MAX_EXTRA_MICROS = 600 * MICROS_PER_SECOND;
  * Returns the run itself, unless a longer recovery cures one of its violations. Its history then records how long.
  *
  * @param rerun repeats the run with this much more time to recover
+ * @param isTimed false saves the runs that look for a shorter time than the longest
  */
 export function measureLateness(
   system: System,
   run: Run,
-  { guarantees: results }: ClaimResult,
+  { guarantees: results }: Pick<ClaimResult, 'guarantees'>,
   rerun: (extraMicros: number) => Run | undefined,
+  isTimed: boolean,
 ): Run {
   const { guarantees, recoveryMicros: allowedMicros } = system.claim;
   const suspects = guarantees.filter((guarantee) =>
@@ -37,7 +39,7 @@ export function measureLateness(
     return verdict?.verdict === 'holds' || (verdict?.verdict === 'violated' && !seemsLate(guarantee, verdict));
   };
   const neededFor = (guarantee: Guarantee): number => {
-    let micros = Math.max(2 * allowedMicros, MICROS_PER_SECOND);
+    let micros = isTimed ? Math.max(2 * allowedMicros, MICROS_PER_SECOND) : Infinity;
     while (micros - allowedMicros < MAX_EXTRA_MICROS && !isCured(guarantee, micros - allowedMicros)) micros *= 2;
     return Math.min(micros, allowedMicros + MAX_EXTRA_MICROS);
   };

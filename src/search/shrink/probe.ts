@@ -1,6 +1,8 @@
 import { checkClaim } from '../../checkers/core/claims/check-claim.ts';
 import type { ClaimResult } from '../../checkers/core/claims/claim-result.ts';
+import { findGuarantee } from '../../checkers/core/claims/history-claim.ts';
 import { INVARIANTS } from '../../checkers/core/implicit-guarantees.ts';
+import { LATE, seemsLate } from '../../checkers/core/lateness.ts';
 import type { Anomaly } from '../../checkers/core/verdict.ts';
 import { isUnfinished, type Plan } from '../../definition/plan.ts';
 import type { Run } from '../../definition/run.ts';
@@ -15,7 +17,7 @@ import { InvalidTestError } from '../../support/errors.ts';
 import { NANOS_PER_MICRO } from '../../support/units.ts';
 import { UnknownNameError } from '../../support/unknown-name-error.ts';
 import { claimFor } from '../plans/check-run.ts';
-import { execute } from '../plans/run-plan.ts';
+import { execute, withLateness } from '../plans/run-plan.ts';
 import { findAnomaly, type Signature, signatureOf } from './signature.ts';
 
 /** A plan to run, and the failure that it must show. */
@@ -48,7 +50,7 @@ export async function probe(system: System, task: ProbeTask): Promise<Probe> {
 export async function examine(system: System, run: Run, { plan, signature, isControlled }: ProbeTask): Promise<Probe> {
   let anomaly: Anomaly | undefined;
   try {
-    anomaly = findAnomaly(checkOne(system, run, signature.guarantee), signature);
+    anomaly = findSameAnomaly(system, run, signature);
   } catch (error) {
     // A user's check may throw because shrinking removed an operation or a server that it relies on. That just means
     // the plan doesn't reproduce the failure.
@@ -57,6 +59,23 @@ export async function examine(system: System, run: Run, { plan, signature, isCon
   return anomaly !== undefined && (!isControlled || (await passesWithoutBug(system, run.plan, signature)))
     ? { evidence: { ...evidenceOf(system, run, anomaly), ...(isUnfinished(plan) && { plan: run.plan }) } }
     : NOTHING;
+}
+
+/** A loss must not shrink to a plan that is only late, nor the reverse. */
+function findSameAnomaly(system: System, run: Run, signature: Signature): Anomaly | undefined {
+  const result = checkOne(system, run, signature.guarantee);
+  if (signature.kind !== LATE && findAnomaly(result, signature) === undefined) return undefined;
+  const measured = withLateness(system, run, result, { isTimed: false });
+  const anomaly = findAnomaly(measured === run ? result : checkOne(system, measured, signature.guarantee), signature);
+  return anomaly?.kind === signature.kind ? anomaly : undefined;
+}
+
+/** Whether a run has a failure, without asking if it is only late. */
+export function showsFailure(system: System, run: Run, signature: Signature): boolean {
+  const result = checkOne(system, run, signature.guarantee);
+  if (findAnomaly(result, signature) !== undefined) return true;
+  const guarantee = findGuarantee(signature.guarantee, system.claim);
+  return signature.kind === LATE && result.guarantees.some(({ name, verdict }) => name === guarantee?.name && seemsLate(guarantee, verdict));
 }
 
 /**
