@@ -22,6 +22,7 @@ export const WALKTHROUGH: Walkthrough = {
     Claim: [
       'client -> API-server: post-payment charge key=$key | request=$request',
       'API-server -> database: transact claim-key | $key $request',
+      'database -> API-server: selected',
       'database -> standby: replicate | claim-key $key',
       'standby --> database: | isOk=true',
       'database --> API-server: claimed token=$token',

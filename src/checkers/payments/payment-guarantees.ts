@@ -60,6 +60,15 @@ const REQUEST_RULES: CallRules = {
   shapes: REQUEST_SHAPES,
 };
 
+const IN_WORDS_OF_PAYMENTS = {
+  lost: 'A payment was acknowledged or listed, but its charge is missing.',
+  duplicate: 'A payment was charged more than once.',
+  phantom: 'A charge appeared that no client had requested.',
+  failed: 'A payment was charged although it was reported as failed.',
+  misplaced: 'A payment was charged to another account than the one requested.',
+  altered: 'A charge differs from what its client requested.',
+};
+
 const ANOMALIES = {
   'wrong-status': 'A payment is listed with a status that contradicts what its client asked for or was told.',
   'shared-id': 'Two different payments were given the same id.',
@@ -112,7 +121,7 @@ export function paymentGuarantees(design: PaymentDesign, hasProvider: boolean): 
     requests: { f: 'charge', id: 'amount', finalErrors: [DECLINED] },
     deliveries: { f: effectF('charge'), observed: true, id: 'amount' },
     requireRepeat: true,
-    words: { noun: sentence`the payment of`, verb: sentence`charged` },
+    words: { noun: sentence`a payment of`, verb: sentence`charged` },
   });
   // A status may be allowed to differ between replies, but it always says whether money moved.
   const ignored = ignoreFields.flatMap((name) => (name === 'order' ? ORDER_FIELDS : name === 'status' ? [] : [name]));
@@ -135,7 +144,7 @@ function missingKey(payment: unknown, entry: Operation): Error {
 }
 
 function ofCharges(guarantee: Guarantee): Guarantee {
-  const anomalies = { ...guarantee.anomalies, duplicate: 'A payment was charged more than once.' };
+  const anomalies = { ...guarantee.anomalies, ...IN_WORDS_OF_PAYMENTS };
   return { ...guarantee, anomalies, property: { name: 'exactly-once-charging', of: 'charges' } };
 }
 

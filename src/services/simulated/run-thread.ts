@@ -123,7 +123,7 @@ export class RunThread {
 
   *#simulate(plan: Plan, given: RunOptions & RunRequest['options']): Waits<RunOutput> {
     const { log, onProgress, breakpoint, statesAt } = given;
-    const flags = Object.entries(given).filter(([, value]) => value === true);
+    const flags = Object.entries(given).filter(([, value]) => value === true || typeof value === 'number');
     const options = { ...Object.fromEntries(flags), ...(breakpoint && { breakpoint }), ...(statesAt && { statesAt }) };
     const { operations, ...run } = (yield* this.#ask(
       { plan, options, isLogged: log !== undefined },

@@ -6,6 +6,7 @@ export const ANOMALIES = {
   'partial-write':
     'An interrupted request or job applied only some of its writes, and a retry did not repair the data.',
   'repeated-write': 'The service repeated a write after a lost or slow call, so the write took effect twice.',
+  'lost-job': 'A job left its queue during a lost or slow call, and its writes were never made.',
   'double-success': 'Both requests succeeded, but the data matches a serial order in which one of them fails.',
   'failed-but-applied': 'A request reported a failure, but still took effect.',
   'unexpected-error': 'A request failed with an error that does not occur when the requests run one at a time.',
@@ -27,6 +28,7 @@ export const FIXES: Readonly<Partial<Record<AnomalyKind, string>>> = {
   'lost-write': 'Return an error to the client when the write fails.',
   'partial-write': 'Put the writes in one transaction, and send an idempotency key with calls to other services.',
   'repeated-write': 'Give the write an id, and make the receiver ignore ids that it has already seen.',
+  'lost-job': 'Keep a job in the store until its writes are committed, and retry the jobs that nobody finishes (BLMOVE).',
   'repeated-effect':
     'Give all attempts the same idempotency key, and pass it on to the service that performs the effect.',
   'double-success': 'Lock the row before checking it, or make the check a condition of the write.',

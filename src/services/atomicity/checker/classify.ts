@@ -45,7 +45,7 @@ export function classify(comparison: TrialComparison, specification: Specificati
   const found =
     experiment.kind === 'race'
       ? diagnoseRace(log, data, sidesOf(experiment, specification), specification.outcomeOf(trial).rows)
-      : (repeatedWrite(log, calls) ?? repeatedJob(log, trial, data) ?? interruptedWrite(log, trial));
+      : diagnoseInterruption(log, comparison, data);
   return found ?? { kind: 'not-atomic', calls: [] };
 }
 
@@ -182,6 +182,25 @@ function writeSkew(log: CallLog, differences: readonly Difference[], sides: Side
     if (read && twin) return { kind: 'write-skew', calls: [read, twin, one, other] };
   }
   return undefined;
+}
+
+function diagnoseInterruption(
+  log: CallLog,
+  { trial, serial }: TrialComparison,
+  data: readonly Difference[],
+): Classification | undefined {
+  const repeated = repeatedWrite(log, trial.calls ?? []) ?? repeatedJob(log, trial, data);
+  if (repeated === undefined) return interruptedWrite(log, trial);
+  // A repeated call may take work away, as a second pop from a queue does. Then the damage is a write too few.
+  const isMissing = data.every(({ table }) => countWrites(trial, table) < countWrites(serial, table));
+  if (!isMissing) return repeated;
+  const isOfRequest = isRequest(trial.actors[trial.experiment.subjects[0]!]!);
+  return { ...repeated, kind: isOfRequest ? 'not-atomic' : 'lost-job' };
+}
+
+function countWrites({ actors, calls = [] }: Trial, table: string): number {
+  const log = new CallLog(calls);
+  return actors.flatMap((_, actor) => log.writesOf(actor, table)).length;
 }
 
 function repeatedWrite(log: CallLog, calls: readonly TrialCall[]): Classification | undefined {
