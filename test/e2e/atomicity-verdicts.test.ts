@@ -22,6 +22,11 @@ test.for([
   expect(await runVariant(context, 'test/fixtures/services/atomicity/counter.ts', variant)).toMatch(expected);
 });
 
+test('a job that is dropped after a lost reply is lost, and not repeated', async (context) => {
+  const output = await runVariant(context, 'test/fixtures/services/atomicity/popped-jobs.ts', 'popped');
+  expect(output).toMatch(/job of deliver interrupted: lost job in stock.*count is 10 \(expected 13\).*exit 1/s);
+});
+
 test('a service holds although its worker retries late', async (context) => {
   const output = await runVariant(context, SERVICES, 'redis-waiting', { env: { OPERATIONS: 'spend,reward' } });
   expect(output).toMatch(/racing background work.*atomicity +holds.*exit 0/s);

@@ -59,6 +59,25 @@ test('a double charge shows only at the provider, and an unknown host is noted',
   ]);
 });
 
+test('a double charge is reported in the words of payments', async () => {
+  const body = `
+    const { guarantees } = check('shop/forgetful', 1).claimResult;
+    return guarantees.find(({ name }) => name === 'charged-once').verdict.anomalies[0].headline.message;`;
+  expect(await evaluate('shop', body)).toMatch(/^a payment of \d+ was charged twice\.$/i);
+});
+
+test('a replica that catches up after the final reads is late, and one that never does has lost a write', async () => {
+  const body = `
+    return ['slow', 'never'].map((name) => {
+      const { anomalies } = check('lagging/' + name, 1).claimResult.guarantees[0].verdict;
+      return anomalies[0].kind + ': ' + anomalies[0].message;
+    });`;
+  expect(await evaluate('lagging', body)).toEqual([
+    expect.stringMatching(/^late: .* with 80 s to recover instead of 10 s.* set recoveryMillis to 80000\.$/),
+    expect.stringMatching(/^lost: /),
+  ]);
+});
+
 test('writes that never work again violate recovery, and errors without a fault are counted', async () => {
   const body = `
     const { run, claimResult } = check('stale-lock/flaky', 1);

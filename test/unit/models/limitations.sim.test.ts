@@ -7,7 +7,7 @@ import { drawPlan as drawFor } from '../../../src/search/plans/draw-plan.ts';
 import { simulatePlan } from '../../../src/search/plans/run-plan.ts';
 import { drawPlan, simulate, systemNamed, SYSTEMS } from '../../helpers/bundled.ts';
 
-const SECOND_NANOS = 1e9;
+const LOSS = { fault: 1, perMillion: 300_000 };
 
 /** Fails every request before the heal. `before` returns the entries to insert before each entry. */
 function judgeOutage(system: string, history: History, before: (entry, index: number) => object[]) {
@@ -29,7 +29,7 @@ const WITH_SLOW_LEADER = SYSTEMS.filter(({ claim }) => claim.limitations?.includ
 describe.each(WITH_SLOW_LEADER.map(({ name }) => name))('a slow leader of %s', (system) => {
   /** Judges an outage during which a server is slow until some time. */
   function withSlow(history: History, server: string, untilNanos: number) {
-    const value = { fault: 1, targets: [server], perMillion: 300_000 };
+    const value = { ...LOSS, targets: [server] };
     const stop = history.operations.findIndex(({ f, time }) => f === 'heal' || time > untilNanos);
     const events = { 1: [{ f: 'start-loss', value }], [stop]: [{ f: 'stop-loss', value }] };
     return judgeOutage(system, history, (_, index) => events[index] ?? []);
@@ -42,7 +42,7 @@ describe.each(WITH_SLOW_LEADER.map(({ name }) => name))('a slow leader of %s', (
     const whileSlow = voters.map((name) => ({ leads: leaders.has(name), ...withSlow(history, name, Infinity) }));
     expect(whileSlow).toContainEqual({ leads: true, isExcused: true, isFound: false });
     for (const one of whileSlow) if (!one.leads) expect(one).toEqual({ leads: false, isExcused: false, isFound: true });
-    expect(withSlow(history, [...leaders][0], SECOND_NANOS).isFound).toBe(true);
+    expect(withSlow(history, [...leaders][0], 1e8).isFound).toBe(true);
   });
 });
 
@@ -50,7 +50,9 @@ test("a full chat server excuses only the sends of the user that it turned away"
   const history = healthyRun('whatsapp');
   const sends = history.invocations.filter(({ invoke }) => invoke.value?.from !== undefined);
   const withoutRoomFor = (isTurnedAway: (user: string) => boolean) =>
-    judgeOutage('whatsapp', history, (entry) => {
+    judgeOutage('whatsapp', history, (entry, index) => {
+      // Answers are owed only after some fault.
+      if (index === 1) return ['start-loss', 'stop-loss'].map((f) => ({ f, value: { ...LOSS, targets: [history.operations[0].value.servers[0].name] } }));
       const user = sends.find(({ completion }) => completion === entry)?.invoke.value.from;
       return user !== undefined && isTurnedAway(user) ? [{ process: 'chat-1', f: 'no-room', value: { user } }] : [];
     });

@@ -45,7 +45,7 @@ export function classify(comparison: TrialComparison, specification: Specificati
   const found =
     experiment.kind === 'race'
       ? diagnoseRace(log, data, sidesOf(experiment, specification), specification.outcomeOf(trial).rows)
-      : diagnoseInterruption(log, comparison, data);
+      : diagnoseInterruption(log, trial, data);
   return found ?? { kind: 'not-atomic', calls: [] };
 }
 
@@ -184,23 +184,23 @@ function writeSkew(log: CallLog, differences: readonly Difference[], sides: Side
   return undefined;
 }
 
-function diagnoseInterruption(
-  log: CallLog,
-  { trial, serial }: TrialComparison,
-  data: readonly Difference[],
-): Classification | undefined {
+function diagnoseInterruption(log: CallLog, trial: Trial, data: readonly Difference[]): Classification | undefined {
   const repeated = repeatedWrite(log, trial.calls ?? []) ?? repeatedJob(log, trial, data);
   if (repeated === undefined) return interruptedWrite(log, trial);
   // A repeated call may take work away, as a second pop from a queue does. Then the damage is a write too few.
-  const isMissing = data.every(({ table }) => countWrites(trial, table) < countWrites(serial, table));
-  if (!isMissing) return repeated;
+  const { writes } = repeated.calls[0]!;
+  if (data.some((one) => includes(writes, one.table) || !fallsShort(one))) return repeated;
   const isOfRequest = isRequest(trial.actors[trial.experiment.subjects[0]!]!);
   return { ...repeated, kind: isOfRequest ? 'not-atomic' : 'lost-job' };
 }
 
-function countWrites({ actors, calls = [] }: Trial, table: string): number {
-  const log = new CallLog(calls);
-  return actors.flatMap((_, actor) => log.writesOf(actor, table)).length;
+/** Whether a trial lacks a change of the serial order, or has made only a part of it. */
+function fallsShort({ column, actual, expected }: Difference): boolean {
+  if (actual === undefined) return expected!.change.before === null;
+  if (expected === undefined) return actual.change.before !== null;
+  if (!actual.cells!.has(column!)) return true;
+  const [before, found, wanted] = [actual.change.before, actual.change.after, expected.change.after].map((row) => Number(row?.[column!]));
+  return (found! - before!) * (wanted! - found!) > 0;
 }
 
 function repeatedWrite(log: CallLog, calls: readonly TrialCall[]): Classification | undefined {

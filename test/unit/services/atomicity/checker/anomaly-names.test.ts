@@ -67,6 +67,17 @@ test.for<[string, string, TrialCall[]]>([
   expect(checkTrials([...serialRuns('a0 a1', () => [updated('t', { n: 1 })]), ...trials]).kinds).toEqual([kind]);
 });
 
+test.for([
+  [undefined, 'not-atomic'],
+  [1, 'not-atomic'],
+  [6, 'repeated-write'],
+] as const)('after a repeated write to a queue, a count of %s instead of 3 is %s', ([n, kind]) => {
+  const calls = [{ fate: 'reply-lost' }, {}].map((fields) => statement(0, 'DELETE FROM queue', fields));
+  const mark = inserted('log', { n: 1 });
+  const trials = times(3, () => interruption('a0', [mark, ...(n ? [updated('t', { n })] : [])], calls));
+  expect(checkTrials([...serialRuns('a0 a1', () => [mark, updated('t', { n: 3 })]), ...trials]).kinds).toEqual([kind]);
+});
+
 test('it is a lost update, and no write skew, if a request deletes the row of the other one', () => {
   const rows = [updated('t', { n: 1 }), inserted('u', { n: 1 })];
   const calls = [
