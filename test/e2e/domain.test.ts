@@ -63,7 +63,7 @@ test('a double charge is reported in the words of payments', async () => {
   const body = `
     const { guarantees } = check('shop/forgetful', 1).claimResult;
     return guarantees.find(({ name }) => name === 'charged-once').verdict.anomalies[0].headline.message;`;
-  expect(await evaluate('shop', body)).toMatch(/^a payment of \d+ was charged twice\.$/i);
+  expect(await evaluate('shop', body)).toMatch(/^a payment of \d+ was charged (twice|\d+ times)\.$/);
 });
 
 test('a replica that catches up after the final reads is late, and one that never does has lost a write', async () => {

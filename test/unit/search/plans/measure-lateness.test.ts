@@ -23,19 +23,19 @@ function lagging(name: string, lagOf: (n: number) => number) {
     name: 'lagging',
     workload: workloadNamed(name),
     claim: { recoveryMicros: 5 * SECOND },
-    servers: 1,
-    server(host) {
+    server(host, { servers }) {
       const applied = [];
       let updates = 0;
-      runs++;
+      if (host.name === servers[0]) runs++;
       function* apply(value) {
         yield* host.sleep(lagOf(updates++));
         applied.push(value);
       }
       return {
-        receive({ message: { f, value }, reply }) {
+        receive(request) {
+const { f, value } = request.message;
           if (f === update) host.spawn('apply', apply(value));
-          reply({ value: f === update ? value : structuredClone(view(applied, f)) });
+          request.reply({ value: f === update ? value : structuredClone(view(applied, f)) });
         },
       };
     },
