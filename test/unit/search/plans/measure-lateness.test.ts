@@ -23,10 +23,10 @@ function lagging(name: string, lagOf: (n: number) => number) {
     name: 'lagging',
     workload: workloadNamed(name),
     claim: { recoveryMicros: 5 * SECOND },
-    server(host, { servers }) {
+    server(host) {
       const applied = [];
       let updates = 0;
-      if (host.name === servers[0]) runs++;
+      if (host.name === 'n1') runs++;
       function* apply(value) {
         yield* host.sleep(lagOf(updates++));
         applied.push(value);
@@ -39,9 +39,9 @@ const { f, value } = request.message;
         },
       };
     },
-    client: (host, { servers }) => ({
+    client: (host) => ({
       *perform({ f, value }) {
-        const reply = yield* host.call(servers[0], { kind: 'perform', f, value }, SECOND);
+        const reply = yield* host.call('n1', { kind: 'perform', f, value }, SECOND);
         return reply === undefined ? { type: 'info', value } : { type: 'ok', value: reply.value };
       },
     }),
