@@ -75,7 +75,10 @@ export function showsFailure(system: System, run: Run, signature: Signature): bo
   const result = checkOne(system, run, signature.guarantee);
   if (findAnomaly(result, signature) !== undefined) return true;
   const guarantee = findGuarantee(signature.guarantee, system.claim);
-  return signature.kind === LATE && result.guarantees.some(({ name, verdict }) => name === guarantee?.name && seemsLate(guarantee, verdict));
+  return (
+    signature.kind === LATE &&
+    result.guarantees.some(({ name, verdict }) => name === guarantee?.name && seemsLate(guarantee, verdict))
+  );
 }
 
 /**

@@ -9,11 +9,11 @@ import { drawPlan, simulate, systemNamed, SYSTEMS } from '../../helpers/bundled.
 
 const LOSS = { fault: 1, perMillion: 300_000 };
 
-/** Fails every request before the heal. `before` returns the entries to insert before each entry. */
-function judgeOutage(system: string, history: History, before: (entry, index: number) => object[]) {
-  const heal = history.nemesis().find(({ f }) => f === 'heal').index;
+/** Fails every request before the nemesis event `until`. `before` returns the entries to insert before each entry. */
+function judgeOutage(system: string, history: History, before: (entry, index: number) => object[], until = 'heal') {
+  const end = history.nemesis().find(({ f }) => f === until).index;
   const entries = history.operations.flatMap((entry, index) => {
-    const isAnswer = typeof entry.process === 'number' && entry.type !== 'invoke' && index < heal;
+    const isAnswer = typeof entry.process === 'number' && entry.type !== 'invoke' && index < end;
     const added = before(entry, index).map((one) => ({ process: 'nemesis', type: 'info', time: entry.time, ...one }));
     return [...added, isAnswer ? { ...entry, type: 'fail', error: 'unavailable' } : entry];
   });
@@ -32,7 +32,7 @@ describe.each(WITH_SLOW_LEADER.map(({ name }) => name))('a slow leader of %s', (
     const value = { ...LOSS, targets: [server] };
     const stop = history.operations.findIndex(({ f, time }) => f === 'heal' || time > untilNanos);
     const events = { 1: [{ f: 'start-loss', value }], [stop]: [{ f: 'stop-loss', value }] };
-    return judgeOutage(system, history, (_, index) => events[index] ?? []);
+    return judgeOutage(system, history, (_, index) => events[index] ?? [], untilNanos < Infinity ? 'final' : 'heal');
   }
 
   test('excuses an outage only while it is slow, and a slow follower excuses none', () => {
@@ -46,13 +46,17 @@ describe.each(WITH_SLOW_LEADER.map(({ name }) => name))('a slow leader of %s', (
   });
 });
 
-test("a full chat server excuses only the sends of the user that it turned away", () => {
+test('a full chat server excuses only the sends of the user that it turned away', () => {
   const history = healthyRun('whatsapp');
   const sends = history.invocations.filter(({ invoke }) => invoke.value?.from !== undefined);
   const withoutRoomFor = (isTurnedAway: (user: string) => boolean) =>
     judgeOutage('whatsapp', history, (entry, index) => {
       // Answers are owed only after some fault.
-      if (index === 1) return ['start-loss', 'stop-loss'].map((f) => ({ f, value: { ...LOSS, targets: [history.operations[0].value.servers[0].name] } }));
+      if (index === 1)
+        return ['start-loss', 'stop-loss'].map((f) => ({
+          f,
+          value: { ...LOSS, targets: [history.operations[0].value.servers[0].name] },
+        }));
       const user = sends.find(({ completion }) => completion === entry)?.invoke.value.from;
       return user !== undefined && isTurnedAway(user) ? [{ process: 'chat-1', f: 'no-room', value: { user } }] : [];
     });
@@ -61,7 +65,9 @@ test("a full chat server excuses only the sends of the user that it turned away"
 });
 
 test('every other limitation has such a test in kafka/limitations.sim.test.ts', () => {
-  const others = SYSTEMS.flatMap(({ name, claim }) => (claim.limitations ?? []).filter((one) => one !== 'slow-leader').map(() => name));
+  const others = SYSTEMS.flatMap(({ name, claim }) =>
+    (claim.limitations ?? []).filter((one) => one !== 'slow-leader').map(() => name),
+  );
   expect(others.toSorted()).toEqual(['kafka', 'kafka', 'whatsapp']);
 });
 
@@ -85,7 +91,9 @@ test('stripe serves beside a server that gets no replies, and is caught if its p
   const presets = [{ name: 'mute', kinds: [], lasting: { outages: ['mute-server'] } }];
   const verdictsWith = (server) => {
     const system = defineSystem({ ...definition, server, presets });
-    return [1, 2, 3, 4].map((seed) => simulatePlan(system, drawFor(system, { preset: 'mute', seed })).result.claimResult.verdict);
+    return [1, 2, 3, 4].map(
+      (seed) => simulatePlan(system, drawFor(system, { preset: 'mute', seed })).result.claimResult.verdict,
+    );
   };
   expect(verdictsWith(definition.server)).not.toContain('violated');
   expect(verdictsWith(needingAll)).toContain('violated');

@@ -28,7 +28,8 @@ export const FIXES: Readonly<Partial<Record<AnomalyKind, string>>> = {
   'lost-write': 'Return an error to the client when the write fails.',
   'partial-write': 'Put the writes in one transaction, and send an idempotency key with calls to other services.',
   'repeated-write': 'Give the write an id, and make the receiver ignore ids that it has already seen.',
-  'lost-job': 'Keep a job in the store until its writes are committed, and retry the jobs that nobody finishes (BLMOVE).',
+  'lost-job':
+    'Keep a job in the store until its writes are committed, and retry the jobs that nobody finishes (BLMOVE).',
   'repeated-effect':
     'Give all attempts the same idempotency key, and pass it on to the service that performs the effect.',
   'double-success': 'Lock the row before checking it, or make the check a condition of the write.',

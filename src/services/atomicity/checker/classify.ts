@@ -199,7 +199,9 @@ function fallsShort({ column, actual, expected }: Difference): boolean {
   if (actual === undefined) return expected!.change.before === null;
   if (expected === undefined) return actual.change.before !== null;
   if (!actual.cells!.has(column!)) return true;
-  const [before, found, wanted] = [actual.change.before, actual.change.after, expected.change.after].map((row) => Number(row?.[column!]));
+  const [before, found, wanted] = [actual.change.before, actual.change.after, expected.change.after].map((row) =>
+    Number(row?.[column!]),
+  );
   return (found! - before!) * (wanted! - found!) > 0;
 }
 

@@ -27,7 +27,8 @@ export function severityOf(
   const hasFailedJob = trial.calls?.some(({ actor, reply }) => reply?.isError && isJob(trial.actors[actor]!));
   if (serious.length === 0) return hasFailedJob ? 'error' : 'leftover';
   if (serious.every(({ damage }) => damage === 'error' || damage === 'refusal')) return 'error';
-  const isLost = ['lost-update', 'lost-write', 'lost-job', 'repeated-write'].includes(kind) && inData(serious).length > 0;
+  const isLost =
+    ['lost-update', 'lost-write', 'lost-job', 'repeated-write'].includes(kind) && inData(serious).length > 0;
   const extra = differences.filter(({ damage }) => damage === 'extra-row');
   const isDoneTwice =
     extra.length > 0 && kind !== 'duplicate-insert' && serious.some(({ damage }) => damage === 'success');

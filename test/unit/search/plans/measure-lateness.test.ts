@@ -33,7 +33,7 @@ function lagging(name: string, lagOf: (n: number) => number) {
       }
       return {
         receive(request) {
-const { f, value } = request.message;
+          const { f, value } = request.message;
           if (f === update) host.spawn('apply', apply(value));
           request.reply({ value: f === update ? value : structuredClone(view(applied, f)) });
         },
@@ -48,7 +48,14 @@ const { f, value } = request.message;
   });
   const plan = drawPlan(system, { preset: 'none', seed: 1 });
   const { run, result } = simulatePlan(system, plan);
-  return { system, plan, run, runs, result: result.claimResult, signature: signatureOf(result.claimResult, system, null) };
+  return {
+    system,
+    plan,
+    run,
+    runs,
+    result: result.claimResult,
+    signature: signatureOf(result.claimResult, system, null),
+  };
 }
 
 test.each([
@@ -58,7 +65,9 @@ test.each([
 ])('%s is late within ten minutes, and %s after that', (name, kind) => {
   const { result, signature } = lagging(name, () => 30 * SECOND);
   expect(signature.kind).toBe('late');
-  expect(findAnomaly(result, signature).message).toMatch(/with 40 s to recover instead of 5 s.* recoveryMicros to 40000000/);
+  expect(findAnomaly(result, signature).message).toMatch(
+    /with 40 s to recover instead of 5 s.* recoveryMicros to 40000000/,
+  );
   expect(lagging(name, () => 700 * SECOND).signature.kind).toBe(kind);
 });
 
