@@ -15,10 +15,10 @@ import { claimNewGlobals, createGlobals } from '../platform/globals.ts';
 import { rejectionError } from '../platform/node-errors.ts';
 import { watchSharedObjects } from '../platform/shared-objects.ts';
 import { applicationFrames, formatUncaught } from './call-stack.ts';
-import { type Cancellable, type Hardware, outside, type ProcessContext, runAs } from './context.ts';
+import { type Cancellable, currentProcess, type Hardware, outside, type ProcessContext, runAs } from './context.ts';
 import { drain } from './drain.ts';
 import { ModuleRegistry } from './module-registry.ts';
-import { exhaustSteps, resetSteps, stepForWrite } from './steps.ts';
+import { exhaustSteps, maxCallbacks, resetSteps, stepForWrite } from './steps.ts';
 
 const PRELOAD_FLAGS = {
   require: { type: 'string', short: 'r', multiple: true },
@@ -36,6 +36,8 @@ const TERMINATED = 143;
 /** Node's exit code when the event loop empties while a top-level `await` is still pending. */
 const UNSETTLED_AWAIT = 13;
 const PRINT_FRAMES = 40;
+/** A process that keeps running callbacks more often than this never rests. An immediate takes half as long. */
+const CALLBACK_MICROS = 20;
 
 const exitCodeOf = ({ exitCode }: NodeJS.Process, fallback = 0): number => Number(exitCode ?? fallback);
 
@@ -57,6 +59,8 @@ export class NodeProcess implements ProcessContext, SimulatedProcess {
   /** Events run in this scope, so that the values of an `AsyncLocalStorage` do not leak into another process. */
   readonly #scope = new AsyncResource('SimulatedProcess');
   readonly #onExit: (exit: ProcessExit) => void;
+  /** When the process would have finished its callbacks so far, if each took `CALLBACK_MICROS`. */
+  #busyUntilMicros = 0;
   #isLoaded = false;
   #isExiting = false;
   #hasGotSignal = false;
@@ -181,8 +185,10 @@ export class NodeProcess implements ProcessContext, SimulatedProcess {
   }
 
   after(micros: number, action: () => void): Cancellable {
+    if (currentProcess() === this) this.#checkPace();
     const context = new AsyncResource('SimulatedTimer');
     const fire = (): void => {
+      this.#busyUntilMicros = Math.max(this.#busyUntilMicros, this.machine.monotonicMicros()) + CALLBACK_MICROS;
       this.handles.delete(handle);
       this.enter(() => context.runInAsyncScope(action));
     };
@@ -190,6 +196,17 @@ export class NodeProcess implements ProcessContext, SimulatedProcess {
     const handle = { cancel: (): void => (this.handles.delete(handle), timer.cancel()) };
     this.handles.add(handle);
     return handle;
+  }
+
+  /** Ends the run if callbacks have followed each other without rest. The stack leads to the line that adds the next. */
+  #checkPace(): void {
+    const backlog = (this.#busyUntilMicros - this.machine.monotonicMicros()) / CALLBACK_MICROS;
+    if (backlog <= maxCallbacks(this.options.maxSteps)) return;
+    this.abort(
+      'endless loop: timers or immediates keep adding more, and never let the process rest. ' +
+        'If the work is finite, raise "maxSteps" of node()',
+      ServiceError,
+    );
   }
 
   afterWork(micros: number, action: () => void): void {
