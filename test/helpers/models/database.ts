@@ -28,6 +28,9 @@ export class Database {
       this.#manager = new TransactionManager({ host, store: this, verify: () => undefined });
       return { receive: () => undefined };
     });
+    this.#simulation.addNode('client', { rack: 'r', zone: 'z', region: 'eu' }, 'server', () => ({
+      receive: (request) => request.reply(true),
+    }));
     this.#simulation.start();
   }
 

@@ -11,8 +11,6 @@ export const CLOCK_MARGIN_MICROS = 20_000;
 /** Timeouts for each attempt and each request. */
 export const DATABASE_TRY_MICROS = 450_000;
 export const DATABASE_TIMEOUT_MICROS = 1_200_000;
-/** The database aborts a transaction that has waited this long for its next statement. */
-export const IDLE_IN_TRANSACTION_MICROS = 400_000;
 export const NETWORK_TRY_MICROS = 300_000;
 /**
  * Timeouts for successive calls to the card network. The last timeout is long enough for a healthy network's slowest

@@ -1,6 +1,5 @@
 import { Component, type ReplicatedRowStore, type RowStore } from 'capcheck/unstable/parts';
 import { Condition, type Host, type Task } from 'capcheck/unstable/simulation';
-import { IDLE_IN_TRANSACTION_MICROS } from './config.ts';
 import type { Selected } from './messages.ts';
 
 /**
@@ -28,6 +27,8 @@ export type TransactionResult<R> =
 /** One in this many statements reads a page that is not in memory. Other transactions run in the meantime. */
 const PAGE_MISS_ONE_IN = 4;
 const PAGE_MICROS = 2_000;
+/** A transaction is aborted when it has waited this long for its next statement. */
+const IDLE_IN_TRANSACTION_MICROS = 400_000;
 
 /** A transaction's pending change to a row. `row` is null for a deletion. */
 interface Change {
