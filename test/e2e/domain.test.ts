@@ -73,7 +73,9 @@ test('a replica that catches up after the final reads is late, and one that neve
       return anomalies[0].kind + ': ' + anomalies[0].message;
     });`;
   expect(await evaluate('lagging', body)).toEqual([
-    expect.stringMatching(/^late: .* with 80 s to recover instead of 10 s.* set recoveryMillis to 80000\.$/),
+    expect.stringMatching(
+      /^late: .* with 80 s to recover instead of 10 s.* set recoveryMillis to 80000, or pass --recovery 80s\.$/,
+    ),
     expect.stringMatching(/^lost: /),
   ]);
 });

@@ -34,13 +34,17 @@ export function namingLateness<V extends Verdict>(guarantee: Guarantee, history:
   const needed = lateness?.neededMicros?.[guarantee.name];
   if (lateness === undefined || typeof needed !== 'number') return verdict;
   const { allowedMicros, option } = lateness;
-  const value = option === 'recoveryMillis' ? Math.ceil(needed / MICROS_PER_MILLI) : needed;
+  const millis = Math.ceil(needed / MICROS_PER_MILLI);
+  const setting =
+    option === 'recoveryMillis'
+      ? `recoveryMillis to ${millis}, or pass --recovery ${millis / 1000}s`
+      : `recoveryMicros to ${needed}`;
   const rename = (anomaly: Anomaly): Anomaly => {
     if (!mayBeLate(guarantee, anomaly)) return anomaly;
     const times = sentence`${cite.duration(needed)} to recover instead of ${cite.duration(allowedMicros)}`;
     return {
       ...anomaly,
-      ...sentence`${anomaly} That is only late: with ${times}, the final reads are right. If that is acceptable, set ${option} to ${value}.`,
+      ...sentence`${anomaly} That is only late: with ${times}, the final reads are right. If that is acceptable, set ${setting}.`,
       kind: LATE,
       seemed: anomaly.kind,
       headline: sentence`The system caught up too late: it needed up to ${times}.`,

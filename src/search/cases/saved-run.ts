@@ -19,7 +19,7 @@ import { InvalidTestError } from '../../support/errors.ts';
 import { refuseForeignFile, writeOwnFile } from '../../support/own-files.ts';
 import { writeAtomically } from '../../support/write-atomically.ts';
 import { type CheckedRun, checkRun } from '../plans/check-run.ts';
-import { completeRun } from '../plans/run-plan.ts';
+import { completeRun, withLateness } from '../plans/run-plan.ts';
 import { violationsOf } from '../plans/run-result.ts';
 import { withSkippedFaults } from '../plans/skipped-faults.ts';
 import type { ShrunkFrom } from '../shrink/shrunk-from.ts';
@@ -65,7 +65,10 @@ export async function runAndSave(system: System, plan: Plan, options: SaveOption
     if (checks.has(output)) return checks.get(output)!;
     const run = completeRun(system, plan, output);
     onProgress?.(`checking ${countOf(run.history.invocations.length, 'operation')}`);
-    const checked = checkRun(system, run);
+    const first = checkRun(system, run);
+    // A long run would take too long to repeat.
+    const measured = monitored.length > 0 ? run : withLateness(system, run, first.result.claimResult, { signal });
+    const checked = measured === run ? first : checkRun(system, measured);
     checks.set(output, options.isDrawn === true ? withSkippedFaults(system, checked) : checked);
     return checks.get(output)!;
   };
