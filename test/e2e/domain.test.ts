@@ -1,7 +1,10 @@
 import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
+import { resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, test } from 'vitest';
+import { runBuiltCli } from '../helpers/run-built-cli.ts';
+import { temporaryFolder } from '../helpers/temporary-folder.ts';
 
 /** Runs code in a process, which ends the threads. `check(name, seed)` simulates a test of the fixture. */
 async function evaluate(fixture: string, body: string): Promise<unknown> {
@@ -78,6 +81,14 @@ test('a replica that catches up after the final reads is late, and one that neve
     ),
     expect.stringMatching(/^lost: /),
   ]);
+});
+
+test('the maelstrom command names the recovery time that a late node needs', async () => {
+  const bin = resolve('test/fixtures/services/domain/lagging-node.js');
+  const args = ['maelstrom', '-w', 'broadcast', '--bin', bin, '--node-count', '1', '--time-limit', '3', '--no-shrink'];
+  const cwd = temporaryFolder();
+  expect((await runBuiltCli(args, { cwd })).out).toMatch(/late: .* pass --recovery 80s/);
+  expect((await runBuiltCli([...args, '--recovery', '80s'], { cwd })).code).toBe(0);
 });
 
 test('writes that never work again violate recovery, and errors without a fault are counted', async () => {
