@@ -1,7 +1,10 @@
 import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
+import { resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, test } from 'vitest';
+import { runBuiltCli } from '../helpers/run-built-cli.ts';
+import { temporaryFolder } from '../helpers/temporary-folder.ts';
 
 /** Runs code in a process, which ends the threads. `check(name, seed)` simulates a test of the fixture. */
 async function evaluate(fixture: string, body: string): Promise<unknown> {
@@ -57,6 +60,35 @@ test('a double charge shows only at the provider, and an unknown host is noted',
     { 'exactly-once': 'holds', 'charged-once': 'violated' },
     [expect.stringContaining('"telemetry.example.com" could not be resolved')],
   ]);
+});
+
+test('a double charge is reported in the words of payments', async () => {
+  const body = `
+    const { guarantees } = check('shop/forgetful', 1).claimResult;
+    return guarantees.find(({ name }) => name === 'charged-once').verdict.anomalies[0].headline.message;`;
+  expect(await evaluate('shop', body)).toMatch(/^a payment of \d+ was charged (twice|\d+ times)\.$/);
+});
+
+test('a replica that catches up after the final reads is late, and one that never does has lost a write', async () => {
+  const body = `
+    return ['slow', 'never'].map((name) => {
+      const { anomalies } = check('lagging/' + name, 1).claimResult.guarantees[0].verdict;
+      return anomalies[0].kind + ': ' + anomalies[0].message;
+    });`;
+  expect(await evaluate('lagging', body)).toEqual([
+    expect.stringMatching(
+      /^late: .* with 80 s to recover instead of 10 s.* set recoveryMillis to 80000, or pass --recovery 80s\.$/,
+    ),
+    expect.stringMatching(/^lost: /),
+  ]);
+});
+
+test('the maelstrom command names the recovery time that a late node needs', async () => {
+  const bin = resolve('test/fixtures/services/domain/lagging-node.js');
+  const args = ['maelstrom', '-w', 'broadcast', '--bin', bin, '--node-count', '1', '--time-limit', '3', '--no-shrink'];
+  const cwd = temporaryFolder();
+  expect((await runBuiltCli(args, { cwd })).out).toMatch(/late: .* pass --recovery 80s/);
+  expect((await runBuiltCli([...args, '--recovery', '80s'], { cwd })).code).toBe(0);
 });
 
 test('writes that never work again violate recovery, and errors without a fault are counted', async () => {

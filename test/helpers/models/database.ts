@@ -28,6 +28,9 @@ export class Database {
       this.#manager = new TransactionManager({ host, store: this, verify: () => undefined });
       return { receive: () => undefined };
     });
+    this.#simulation.addNode('client', { rack: 'r', zone: 'z', region: 'eu' }, 'server', () => ({
+      receive: (request) => request.reply(true),
+    }));
     this.#simulation.start();
   }
 
@@ -42,7 +45,7 @@ export class Database {
   begin<R>(level: IsolationLevel, body: Body<R>): { readonly value: TransactionResult<R> | undefined } {
     return this.#host.spawn(
       'transaction',
-      this.#manager.run('transaction', level, (tx) => body(tx, this.#host)),
+      this.#manager.run('transaction', level, 'client', (tx) => body(tx, this.#host)),
     );
   }
 

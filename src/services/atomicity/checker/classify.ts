@@ -45,7 +45,7 @@ export function classify(comparison: TrialComparison, specification: Specificati
   const found =
     experiment.kind === 'race'
       ? diagnoseRace(log, data, sidesOf(experiment, specification), specification.outcomeOf(trial).rows)
-      : (repeatedWrite(log, calls) ?? repeatedJob(log, trial, data) ?? interruptedWrite(log, trial));
+      : diagnoseInterruption(log, trial, data);
   return found ?? { kind: 'not-atomic', calls: [] };
 }
 
@@ -182,6 +182,27 @@ function writeSkew(log: CallLog, differences: readonly Difference[], sides: Side
     if (read && twin) return { kind: 'write-skew', calls: [read, twin, one, other] };
   }
   return undefined;
+}
+
+function diagnoseInterruption(log: CallLog, trial: Trial, data: readonly Difference[]): Classification | undefined {
+  const repeated = repeatedWrite(log, trial.calls ?? []) ?? repeatedJob(log, trial, data);
+  if (repeated === undefined) return interruptedWrite(log, trial);
+  // A repeated call may take work away, as a second pop from a queue does. Then the damage is a write too few.
+  const { writes } = repeated.calls[0]!;
+  if (data.some((one) => includes(writes, one.table) || !fallsShort(one))) return repeated;
+  const isOfRequest = isRequest(trial.actors[trial.experiment.subjects[0]!]!);
+  return { ...repeated, kind: isOfRequest ? 'not-atomic' : 'lost-job' };
+}
+
+/** Whether a trial lacks a change of the serial order, or has made only a part of it. */
+function fallsShort({ column, actual, expected }: Difference): boolean {
+  if (actual === undefined) return expected!.change.before === null;
+  if (expected === undefined) return actual.change.before !== null;
+  if (!actual.cells!.has(column!)) return true;
+  const [before, found, wanted] = [actual.change.before, actual.change.after, expected.change.after].map((row) =>
+    Number(row?.[column!]),
+  );
+  return (found! - before!) * (wanted! - found!) > 0;
 }
 
 function repeatedWrite(log: CallLog, calls: readonly TrialCall[]): Classification | undefined {
