@@ -1,4 +1,5 @@
 // The messages between the page and its worker. All are plain data.
+import type { Standing } from '../src/checkers/core/claims/summary.ts';
 import type { VerdictKind } from '../src/checkers/core/verdict.ts';
 import type { CheckOptions } from '../src/cli/check/check-options.ts';
 import type { SettingFacts } from '../src/definition/systems/designs.ts';
@@ -74,6 +75,8 @@ export interface Choices {
 /** The result of a job. */
 export interface Outcome {
   readonly verdict: VerdictKind;
+  /** For a run: the word for its verdict. */
+  readonly standing?: Standing;
   readonly guarantees: readonly { readonly name: string; readonly verdict: VerdictKind }[];
   readonly operations: number;
   /** The notes and warnings that the command prints about a run. */

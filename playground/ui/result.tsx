@@ -55,7 +55,7 @@ interface SummaryProps extends Pick<Props, 'linkedDigest'> {
 }
 
 function Summary({ outcome, millis, linkedDigest }: SummaryProps): VNode {
-  const { verdict, guarantees, operations, notes, output, run } = outcome;
+  const { verdict, standing = verdict, guarantees, operations, notes, output, run } = outcome;
   const deciding = guarantees.filter((one) => one.verdict === verdict).map(({ name }) => name);
   const isNamed = verdict === 'violated' || deciding.length <= 2;
   const others = (['unknown', 'holds', 'vacuous'] as const).flatMap((kind) => {
@@ -68,8 +68,9 @@ function Summary({ outcome, millis, linkedDigest }: SummaryProps): VNode {
   return (
     <div class="summary">
       <p>
-        <VerdictMark verdict={verdict} />{' '}
+        <VerdictMark verdict={standing} />{' '}
         <strong>{isNamed ? listText(deciding) : `${deciding.length} guarantees`}</strong>
+        {standing !== verdict && ' held.'}
         {others.length > 0 && <span class="help"> Other guarantees: {others.join(', ')}.</span>}
       </p>
       <p class="help">

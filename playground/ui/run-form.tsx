@@ -1,6 +1,6 @@
 import type { VNode } from 'preact';
 import { useRef } from 'preact/hooks';
-import { parseSystemName } from '../../src/definition/systems/designs.ts';
+import { parseDesign } from '../../src/definition/systems/designs.ts';
 import { faultsVariantOf, formatLink, isEdited, MAX_OPERATIONS, type RunRequest } from '../link.ts';
 import type { SystemChoice } from '../messages.ts';
 import { namesOf, NumberField, numberIn, OptionGroup, Select } from './fields.tsx';
@@ -18,7 +18,7 @@ const UNEDITED = { removed: [], added: [] };
 
 /** Selects the run. Each change starts it. */
 export function RunForm({ systems, request, onChange, onSearch }: Props): VNode {
-  const { base } = parseSystemName(request.system);
+  const { system: base } = parseDesign(request.system);
   const system = systems.find(({ name }) => name === base);
   const { variants = [], presets = [], incidents = [], outsideFaultModel = [] } = system ?? {};
   const faults =

@@ -1,5 +1,5 @@
 import type { VNode } from 'preact';
-import { parseSystemName, type SettingFacts } from '../../src/definition/systems/designs.ts';
+import { parseDesign, type SettingFacts } from '../../src/definition/systems/designs.ts';
 
 interface Props {
   readonly known: readonly SettingFacts[];
@@ -10,7 +10,7 @@ interface Props {
 
 /** Fixes settings of a system, as `--set` does. An empty field leaves a setting to the seed. */
 export function SettingFields({ known, design, onChange }: Props): VNode {
-  const { base, settings } = parseSystemName(design);
+  const { system: base, settings } = parseDesign(design);
   const set = (name: string, text: string): void => {
     const given = Object.entries({ ...settings, [name]: text }).filter(([, value]) => value !== '');
     onChange([base, ...given.map((pair) => pair.join('=')).sort()].join('@'));

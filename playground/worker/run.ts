@@ -1,6 +1,6 @@
 import manifest from '../../package.json' with { type: 'json' };
-import { choiceName, judgeScore } from '../../src/checkers/core/claims/judge.ts';
-import { scoreRuns } from '../../src/checkers/core/claims/scorecard.ts';
+import { choiceName } from '../../src/checkers/core/claims/judge.ts';
+import { summarizeRuns } from '../../src/checkers/core/claims/summary.ts';
 import type { Run } from '../../src/definition/run.ts';
 import type { System } from '../../src/definition/systems/system.ts';
 import { faultIntervals } from '../../src/history/fault-intervals.ts';
@@ -39,17 +39,18 @@ export async function runOnce(system: System, request: RunRequest, report: Repor
   const caseFile = `${name}.json`;
   const command = isEdited(request) ? caseCommand({}, 'replay', caseFile) : replayCommand({}, request);
   const failure: FailureCase = { caseFile, command, codeVersion: `${manifest.version}+playground`, result, run };
-  const score = judgeScore(system.claim, scoreRuns([result]), { isNarrowed: true });
+  const score = summarizeRuns(system.claim, [result]);
   const notes = notesOf(score).map((line) => line.trim());
-  const guarantees = result.claimResult.guarantees.map(({ name, verdict }) => ({ name, verdict: verdict.verdict }));
+  const guarantees = score.guarantees.map(({ name, verdict }) => ({ name, verdict }));
   // The CAP choice has a verdict too, which shows only where no guarantee has the same.
   if (!guarantees.some(({ verdict }) => verdict === score.verdict))
     guarantees.push({ name: choiceName(system.claim.cap), verdict: score.verdict });
   return {
     verdict: score.verdict,
+    standing: score.standing,
     guarantees,
     operations: run.history.invocations.length,
-    notes: score.notTested === undefined ? notes : [`not tested: ${score.notTested.join(', ')}`, ...notes],
+    notes: score.notTested.length === 0 ? notes : [`not tested: ${score.notTested.join(', ')}`, ...notes],
     html: await htmlOf(caseContent(failure, system, { isAlone: true })),
     name,
     run: {

@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
-import { parseSystemName } from '../../src/definition/systems/designs.ts';
+import { withoutPrice } from '../../src/definition/systems/designs.ts';
 import { type CaseFile, writeCase } from '../../src/search/cases/case-file.ts';
 import { explainPlan } from '../../src/search/explain/explain-plan.ts';
 import { explanationPath } from '../../src/search/explain/explanation.ts';
@@ -110,7 +110,7 @@ async function update({ name, fixed, find }: Subject, isRestarted: boolean): Pro
   const content = kept ?? (await find());
   if (content === undefined) return fail(`${name}: no seed shows the bug`);
   if (kept === undefined) console.log(`${name}: new plan from seed ${content.plan.seed}`);
-  const plan = { ...content.plan, system: parseSystemName(content.plan.system).design, variant: null };
+  const plan = { ...content.plan, system: withoutPrice(content.plan.system), variant: null };
   if (simulatePlan(plan).result.claimResult.verdict === 'violated')
     return fail(`${name}: the correct system also fails this plan (seed ${plan.seed}); the case was not recorded`);
   record(name, content);

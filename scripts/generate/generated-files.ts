@@ -3,8 +3,7 @@ import { fileURLToPath } from 'node:url';
 import { compile, type JSONSchema } from 'json-schema-to-typescript';
 import { format, resolveConfig } from 'prettier';
 import { formatMeasurements } from '../../bench/real-software/tables.ts';
-import { checkProperty, PROPERTIES } from '../../src/checkers/core/claims/properties.ts';
-import { scoreRuns } from '../../src/checkers/core/claims/scorecard.ts';
+import { PROPERTIES, propertyOf, subjectOf } from '../../src/checkers/core/claims/properties.ts';
 import { systems } from '../../src/models/index.ts';
 import type { FaultFields } from '../../src/nemesis/fault-definition.ts';
 import { FAULTS } from '../../src/nemesis/faults/catalogue.ts';
@@ -136,7 +135,9 @@ async function generateSystemTable(): Promise<string> {
   const path = 'docs/systems/README.md';
   const head = ['system', 'CAP choice', ...PROPERTIES.map(({ title }) => title)];
   const rows = systems.flatMap(({ name, original, claim }) => {
-    const claimed = PROPERTIES.map((property) => checkProperty(property, claim, scoreRuns([]))?.of ?? '–');
+    const claimed = PROPERTIES.map(
+      (property) => subjectOf(claim.guarantees.filter((one) => propertyOf(one) === property)) || '–',
+    );
     return original ? [[`[${name}](${name}.md)`, `${claim.cap}, ${original.choice}`, ...claimed]] : [];
   });
   const table = [head, head.map(() => '---'), ...rows].map((cells) => `| ${cells.join(' | ')} |\n`).join('');

@@ -12,3 +12,8 @@ export function toWords(text: string): string {
       ?.join('-') ?? 'test'
   );
 }
+
+/** `base` for `base/base`, the name of a test that is exported under its own name. Any other name stays as it is. */
+export function undoubled(name: string): string {
+  return name.replace(/^(.+)\/\1$/, '$1');
+}

@@ -1,8 +1,9 @@
 // Measures designs that have met the same workloads and faults, and tells their differences from noise.
 import { type GuaranteeScore, type Score, scoreRuns } from '../checkers/core/claims/scorecard.ts';
+import type { ClaimSummary } from '../checkers/core/claims/summary.ts';
 import { addCounts } from '../checkers/core/counts.ts';
 import type { Tradeoff } from '../checkers/core/guarantee.ts';
-import { listSettings, parseSystemName } from '../definition/systems/designs.ts';
+import { assignmentsOf, designOf } from '../definition/systems/designs.ts';
 import type { System } from '../definition/systems/system.ts';
 import { countOf, listText, words } from '../history/text/plain-text.ts';
 import type { CampaignSummary, KeptGroup } from '../search/campaign/summary.ts';
@@ -27,7 +28,8 @@ export interface ComparedMeasure extends Pick<DesignMeasure, 'title' | 'meaning'
 export interface ComparedDesign {
   /** Such as `writeQuorum=1`. */
   readonly label: string;
-  readonly score: Score;
+  readonly outsideClaim: string | undefined;
+  readonly score: ClaimSummary;
   readonly violated: readonly GuaranteeScore[];
   readonly failures: readonly KeptGroup[];
 }
@@ -75,19 +77,18 @@ export function compareDesigns(
   const tradeoffs = system.claim.tradeoffs.map(measureOf).map(compare);
   const unseen = tradeoffs.filter(({ readings }) => readings.every((reading) => !reading?.value));
   const faults = listText([...new Set(paired[0]?.map(faultsName))]);
-  const untested = [...new Set(summary.systems.flatMap(({ score }) => score.notTested ?? []))];
   const hasVariants = summary.systems.some(({ variant }) => variant !== null);
+  const designs = summary.systems.map((one): ComparedDesign => ({
+    label: [...assignmentsOf(one.design), ...(hasVariants ? [`variant=${one.variant ?? 'none'}`] : [])].join(' '),
+    outsideClaim: one.outsideClaim,
+    score: one.score,
+    violated: one.score.guarantees.filter(({ verdict }) => verdict === 'violated'),
+    failures: summary.failures.filter(({ signature }) => subjectKey(signature) === subjectKey(one)),
+  }));
   return {
-    system: parseSystemName(system.name).base,
+    system: designOf(system).system,
     method: `Each design met the same workloads and faults in ${countOf(common.length, 'run')} (${faults}).`,
-    designs: summary.systems.map((one) => ({
-      label: [...one.system.split('@').slice(1), ...(hasVariants ? [`variant=${one.variant ?? 'none'}`] : [])].join(
-        ' ',
-      ),
-      score: one.score,
-      violated: one.score.guarantees.filter(({ verdict }) => verdict === 'violated'),
-      failures: summary.failures.filter(({ signature }) => subjectKey(signature) === subjectKey(one)),
-    })),
+    designs,
     measures: [
       ...SERVICE_MEASURES.map(compare).filter(({ readings }) => readings.some(Boolean)),
       ...tradeoffs.filter((one) => !unseen.includes(one)),
@@ -97,23 +98,17 @@ export function compareDesigns(
         ? `Any difference may be chance: it takes ${MIN_PAIRS} runs to tell, so add --seeds.`
         : '↑ and ↓ mark a difference from the first row that is beyond noise (a signed-rank test, seed by seed, p < 0.01). ' +
           'Other differences may be chance; more --seeds can tell.',
-      ...describeUncovered(system, summary.systems),
-      ...(untested.length === 0 ? [] : [`The runs of at least one design did not test ${listText(untested)}.`]),
+      ...designs.flatMap(describeGaps),
       ...(unseen.length === 0 ? [] : [`Not seen in any design: ${listText(unseen.map(({ title }) => title))}.`]),
     ],
   };
 }
 
-/** A sentence for each setting with values for which the system promises nothing. */
-function describeUncovered(system: System, designs: CampaignSummary['systems']): readonly string[] {
-  const settings = designs.map((design) => parseSystemName(design.system).settings);
-  return listSettings(system).flatMap(({ name, covered }) => {
-    if (typeof covered !== 'object') return [];
-    const [min, max] = covered;
-    const outside = new Set(settings.map((one) => Number(one[name])).filter((value) => value < min || value > max));
-    if (outside.size === 0) return [];
-    return `The claim covers ${name} from ${min} to ${max}, not ${[...outside].join(' or ')}.`;
-  });
+function describeGaps({ label, outsideClaim, score: { verdict, notTested } }: ComparedDesign): readonly string[] {
+  const gaps = outsideClaim === undefined ? [] : [`${label} is outside the claim: ${outsideClaim}.`];
+  if (notTested.length > 0 && verdict !== 'violated')
+    gaps.push(`The runs of ${label} did not test ${listText(notTested)}.`);
+  return gaps;
 }
 
 const SERVICE_MEASURES: readonly DesignMeasure[] = [

@@ -7,7 +7,7 @@ import {
   type ModuleExports,
   type OpenedTests,
 } from '../definition/catalog.ts';
-import { variantName } from '../definition/export-names.ts';
+import { undoubled, variantName } from '../definition/export-names.ts';
 import { knownSecrets } from '../definition/secrets/known-secrets.ts';
 import { Redactor } from '../definition/secrets/redactor.ts';
 import type { System } from '../definition/systems/system.ts';
@@ -70,6 +70,11 @@ async function open(module: TestModule, given: ModuleExports): Promise<OpenedTes
     const isMain = test === exports['default'];
     const openAs = (name: string): Promise<System> => openTest(contentOf(test), name, module);
     systems.set(exportName, isMain ? (main ??= await openAs('default')) : await openAs(exportName));
+  }
+  // A test whose export repeats its name needs that only once, unless another test has taken it.
+  for (const [exportName, system] of systems) {
+    const name = undoubled(system.name);
+    if ([...systems.values()].every((other) => other.name !== name)) systems.set(exportName, { ...system, name });
   }
   const systemOf = (member: unknown): System => systems.get(tests.find(([, test]) => test === member)![0])!;
   return {

@@ -48,7 +48,7 @@ describe('capcheck run', () => {
     const { code, out } = await runCliIn(cwd, [...args, ...reporters, '--out', 'reports']);
     const read = (file: string) => readFileSync(join(cwd, file), 'utf8');
     expect(code).toBe(0);
-    expect(out).toMatch(/^synod: holds .*not tested: the CP choice, minority-refuses/m);
+    expect(out).toMatch(/^synod: partly tested .*not tested: the CP choice, minority-refuses/m);
     expect(out).not.toContain('(CP)');
     expect(JSON.parse(read('out.json'))).toMatchObject({
       tests: [{ notTested: ['the CP choice', 'minority-refuses', 'majority-serves'] }],

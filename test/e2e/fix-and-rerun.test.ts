@@ -104,7 +104,7 @@ test('the overview follows a failure until it is fixed, and does not trust a sea
   expect(statuses()).toEqual(['still failing']);
   for (const source of [BUGGY, `${BUGGY}// An edit.`]) {
     edit(source);
-    expect((await capcheck(BLIND)).code).toBe(source === BUGGY ? 0 : 1);
+    expect((await capcheck(BLIND)).code).toBe(1);
     expect(statuses()).toEqual(['still failing']);
     expect(textOf(between(index(), '<h1', '</h1>'))).toMatch(
       /1 saved case of tickets still fails|violated a guarantee/,
@@ -160,7 +160,7 @@ test.each(['', ' --resumable'])(
     const { out } = await capcheck(`run tickets.ts --ops 5 --workers 1 --out reports${flag}`);
     expect(out).toContain('tickets: vacuous');
     if (flag !== '') await capcheck('report reports --module tickets.ts');
-    expect(rowOf('tickets')).toMatch(/vacuous.*1 of 2 held/);
+    expect(rowOf('tickets')).toMatch(/vacuous.*1 of 2 guarantees held/);
     expect(index()).toContain('no run tested never');
   },
 );
@@ -181,5 +181,5 @@ test('a passing run creates no report, and a damaged one does not cost a failing
 test('a search that misses an open failure names it', async () => {
   const { capcheck } = project(BUGGY);
   await capcheck(SEARCH);
-  expect((await capcheck(BLIND)).err).toMatch(/^earlier failure \S+: open, since the code has not changed$/m);
+  expect(await capcheck(BLIND)).toMatchObject({ code: 1, out: expect.stringMatching(/^earlier failure \S+: still failing/m) });
 });

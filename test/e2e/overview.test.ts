@@ -89,8 +89,6 @@ interface Model {
 
 interface Failure {
   path: string;
-  foundOn: Edition;
-  isRechecked: boolean;
   triedOn: Edition;
   failedOn: Set<Edition>;
 }
@@ -120,10 +118,9 @@ async function search(model: Model, project: Project, command: string): Promise<
     for (const [key, old] of failures)
       if (key === command || verdictOf(key, old.triedOn) === 'holds') failures.delete(key);
     const path = /^reproduce: npx capcheck replay (\S+)/m.exec(out)![1]!;
-    failures.set(command, { path, foundOn: code, isRechecked: false, triedOn: code, failedOn: new Set() });
+    failures.set(command, { path, triedOn: code, failedOn: new Set() });
   }
-  for (const failure of failures.values()) failure.isRechecked ||= failure.foundOn !== code || failure.triedOn !== code;
-  const reproduces = [...failures].some(([key, { isRechecked }]) => isRechecked && verdictOf(key, code) === 'violated');
+  const reproduces = [...failures.keys()].some((key) => verdictOf(key, code) === 'violated');
   expect(exitCode === 1).toBe(finds || reproduces);
   expect(exitCode === 255).toBe(throws);
   for (const [key, failure] of failures) tryCase(model, key, failure);

@@ -50,7 +50,8 @@ describe('capcheck tour', () => {
   });
 
   test('ends with a table without blank cells', () => {
-    expect(toured.out).toMatch(/^spanner +CP +given up +holds +holds +no payments .*\ndynamo +AP +holds +given up /m);
+    expect(toured.out).toMatch(/^spanner +CP +given up +holds for single +holds for +no payments .*\n +keys +transactions$/m);
+    expect(toured.out).toMatch(/^evcache +AP +holds for reads +given up /m);
     for (const { name, claim } of SYSTEMS) {
       const cells = new RegExp(`^${name} +${claim.cap} .*`, 'm').exec(toured.out)![0].split(/  +/);
       expect(cells).toHaveLength(8);
@@ -64,7 +65,7 @@ describe('capcheck tour', () => {
       const page = new RegExp(`its price: reports/(case-${name}\\+.*)`).exec(toured.out)![1]!;
       expect(index.includes(`href="${page}">given up: see one`), name).toBe(true);
       const html = readFileSync(join(cwd, 'reports', page), 'utf8');
-      expect(html.includes(`Not a bug, but the price of ${claim.cap}`), name).toBe(true);
+      expect(html.includes(`Allowed as the price of ${claim.cap}`), name).toBe(true);
       expect(html.includes('triggered by a partition.</h1>'), name).toBe(true);
     }
   });

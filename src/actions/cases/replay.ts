@@ -1,9 +1,16 @@
 import { basename, join } from 'node:path';
 import { judgeScore } from '../../checkers/core/claims/judge.ts';
-import { type Score, scoreRuns } from '../../checkers/core/claims/scorecard.ts';
+import { scoreRuns } from '../../checkers/core/claims/scorecard.ts';
+import {
+  type ClaimSummary,
+  describeCoverage,
+  summarizeClaim,
+  summarizeRuns,
+} from '../../checkers/core/claims/summary.ts';
 import type { Run } from '../../definition/run.ts';
 import { canRerun, capabilitiesOf } from '../../definition/systems/look-up.ts';
-import { countOf, partOf } from '../../history/text/plain-text.ts';
+import type { System } from '../../definition/systems/system.ts';
+import { countOf } from '../../history/text/plain-text.ts';
 import { writeHistory } from '../../history/write.ts';
 import { caseCommand, commandLine } from '../../report/command-line.ts';
 import { describeDeadServers } from '../../report/html/faults.ts';
@@ -134,9 +141,8 @@ async function report(
   const { system, opened } = subject;
   const { pages } = options;
   const { shown } = replayed;
-  const score = judgeScore(system.claim, scoreRuns(replayed.runs), { isNarrowed: true });
-  // A shrunk case may be too small to test anything once its bug is fixed, so the other timings decide.
-  const verdict = (rechecked ?? score).verdict;
+  const score = summarizeReplay(system, replayed, rechecked);
+  const { verdict } = score;
   // A price is no failure. Any further guarantee in its result is an implicit one that was violated.
   const isOnlyPrice = isPrice(shown.result) && score.guarantees.length === 1;
   const givenCase = options.case ?? opened?.path;
@@ -171,10 +177,10 @@ async function report(
           ...noteLines(describeDeadServers(shown.run.history)),
           ...notesOf({ ...scoreRuns(replayed.runs), skippedFaults: [] }),
         ]
-      : notesOf(rechecked === undefined ? score : { ...scoreRuns(replayed.runs), verdict });
+      : notesOf(score);
     const lines = [
       ...(rechecked === undefined ? [] : [describeRecheck(subject, rechecked)]),
-      isViolated(shown.result) ? describeFailure(failure, system) : describeVerdict(failure, { ...score, verdict }),
+      isViolated(shown.result) ? describeFailure(failure, system) : describeVerdict(failure, score),
       ...(isOnlyPrice && isViolated(shown.result) ? ['  This is no failure: the system gives it up on purpose.'] : []),
       ...(options.verbose === true ? ['', formatScore('all verdicts:', score, system)] : notes),
       ...(schedule === undefined ? [] : [`schedule: ${schedule}`]),
@@ -185,6 +191,16 @@ async function report(
     terminal.out(`${lines.join('\n')}\n`);
   }
   return replayed.code ?? (isOnlyPrice ? 0 : exitCodeOf(verdict));
+}
+
+function summarizeReplay({ claim }: System, { runs }: Replayed, rechecked: Rechecked | undefined): ClaimSummary {
+  if (rechecked === undefined) return summarizeRuns(claim, runs);
+  // A shrunk case may be too small to test anything once its bug is fixed, so the other timings decide.
+  const score = scoreRuns(runs);
+  const judged = judgeScore(claim, score, { isNarrowed: true });
+  return summarizeClaim(claim, score, { ...judged, verdict: rechecked.verdict, caveats: score.caveats ?? [] }, [
+    rechecked,
+  ]);
 }
 
 function writeTrace(path: string, { trace }: Run): void {
@@ -207,13 +223,8 @@ function failureOf(
 }
 
 /** Formats the verdict of a run that has no violation, and lists the guarantees that the run did not test. */
-function describeVerdict({ result }: FailureCase, { verdict, guarantees, notTested }: Score): string {
-  const held = guarantees.filter((guarantee) => guarantee.verdict === 'holds');
-  return (
-    `${nameSetting(result)}, seed ${result.seed}: ${paintVerdict(verdict)}\n` +
-    `  ${partOf(held.length, guarantees.length, 'guarantee')} held` +
-    `${notTested === undefined ? '' : `; not tested: ${notTested.join(', ')}`}.`
-  );
+function describeVerdict({ result }: FailureCase, summary: ClaimSummary): string {
+  return `${nameSetting(result)}, seed ${result.seed}: ${paintVerdict(summary.standing)}\n  ${describeCoverage(summary)}.`;
 }
 
 function suggestNext(
@@ -231,6 +242,7 @@ function suggestNext(
 /** The output of `capcheck replay --json`. Similar to `run --json`, but for a single plan. */
 export interface ReplayDocument {
   readonly verdict: ResultEntry['verdict'];
+  readonly standing: ClaimSummary['standing'];
   readonly codeVersion: string;
   /** Whether the run matches the recorded run. False if it cannot be repeated exactly. */
   readonly isSameRun: boolean;
@@ -247,7 +259,7 @@ export interface ReplayDocument {
 function formatDocument(
   subject: Subject,
   { runs, shown: { run, result }, isSame }: Replayed,
-  score: Score,
+  { standing, choice: _choice, hasOpenFailure: _open, price: _price, cells: _cells, ...score }: ClaimSummary,
   extras: Pick<ReplayDocument, 'verdict' | 'page' | 'recheck'>,
 ): string {
   const { digest, events } = run;
@@ -256,6 +268,7 @@ function formatDocument(
   const results = [{ ...setting, ...score, marks: countMarks(runs), failures: [] }];
   const document: ReplayDocument = {
     ...extras,
+    standing,
     codeVersion: codeVersion(subject.system),
     isSameRun: isSame,
     digest,

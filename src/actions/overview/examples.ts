@@ -1,4 +1,5 @@
-// Cases that are meant to show an anomaly: those of the tour's bugs, and those of the prices of CAP choices.
+// Cases that are meant to show an anomaly: those of the tour's bugs, those of the prices of CAP choices, and runs
+// that a limitation has excused.
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { priceOfChoice, timesPaid } from '../../checkers/core/claims/prices.ts';
@@ -6,13 +7,16 @@ import { withPrice } from '../../definition/systems/designs.ts';
 import { canRerun, costOf } from '../../definition/systems/look-up.ts';
 import type { System } from '../../definition/systems/system.ts';
 import { fileNameOf } from '../../history/text/plain-text.ts';
+import { EXCUSED_SUFFIX } from '../../report/html/page-names.ts';
 import { type FailureCase, isBug } from '../../report/html/report-view.ts';
-import { caseName } from '../../report/reporters/text/reproduce.ts';
+import { writeReportPage } from '../../report/html/write-report.ts';
+import { caseName, replayCommand } from '../../report/reporters/text/reproduce.ts';
 import type { Terminal } from '../../report/terminal.ts';
 import { type CaseFile, caseOf, readCase, writeCase } from '../../search/cases/case-file.ts';
 import { codeVersion } from '../../search/cases/code-version.ts';
 import { findPrice } from '../../search/cases/find-price.ts';
 import type { SeedResult } from '../../search/executors/run-batch.ts';
+import { drawPlan } from '../../search/plans/draw-plan.ts';
 import { runPlan } from '../../search/plans/run-plan.ts';
 import { findAnomaly } from '../../search/shrink/signature.ts';
 import { attempt } from '../../support/attempt.ts';
@@ -80,4 +84,18 @@ export async function keepPrice(
   const small = budget.isSpent ? undefined : await budget.shrink(run, expected);
   const smallest = small === undefined ? { plan: run.plan } : { plan: small.run.plan, shrunk: small.shrunk };
   return keepExample(priced, { format: 'capcheck-case/1', expected, ...smallest }, directory, name);
+}
+
+/** Writes the page of a run for each limitation that has excused requests. The system's page links to it. */
+export async function keepExcused(system: System, results: readonly SeedResult[], directory: string): Promise<void> {
+  if (!canRerun(system) || costOf(system) === 'slow') return;
+  const shown = new Set<string>();
+  for (const result of results.filter((one) => one.system === system.name && isBug(one))) {
+    const { excused = [] } = result.claimResult;
+    if (excused.every(({ note }) => shown.has(note))) continue;
+    for (const { note } of excused) shown.add(note);
+    const checked = await runPlan(system, drawPlan(system, result), { trace: true });
+    const example = { ...checked, caseFile: caseName(result), command: replayCommand(system, result) };
+    writeReportPage(directory, example, system, EXCUSED_SUFFIX);
+  }
 }

@@ -1,13 +1,13 @@
 // A row of the overview holds all runs of one system or variant on one version of the code, and their verdicts.
-import { checkChoice } from '../../checkers/core/claims/choice.ts';
-import { judgeScore } from '../../checkers/core/claims/judge.ts';
-import { partialScore, type Score, scoreRuns } from '../../checkers/core/claims/scorecard.ts';
+import { type Judgement, judgeScore, withoutClaim } from '../../checkers/core/claims/judge.ts';
+import { partialScore, scoreRuns } from '../../checkers/core/claims/scorecard.ts';
 import type { PlanRequest } from '../../definition/plan.ts';
 import { systemNamed } from '../../definition/systems/look-up.ts';
 import type { CodeSource, System } from '../../definition/systems/system.ts';
 import type { OverviewRow, SystemFacts } from '../../report/html/report-view.ts';
-import { isNarrowedSearch } from '../../search/campaign/choose-settings.ts';
-import { type ReportedError, type SystemScore, whyIncomplete } from '../../search/campaign/summary.ts';
+import { replayCommandOf } from '../../report/reporters/text/reproduce.ts';
+import { isNarrowedSearch, whyOutsideClaim } from '../../search/campaign/choose-settings.ts';
+import { type ReportedError, whyIncomplete } from '../../search/campaign/summary.ts';
 import { codeVersion } from '../../search/cases/code-version.ts';
 import type { RunResult } from '../../search/plans/run-result.ts';
 import { faultsName, subjectKey } from '../../search/plans/setting.ts';
@@ -24,16 +24,10 @@ type Subject = Pick<OverviewRow, 'system' | 'variant' | 'outsideFaultModel'>;
 export function overviewRowOf(
   system: System,
   subject: Subject,
-  score: Score,
+  judgement: Judgement,
   incomplete: string | undefined,
 ): OverviewRow {
   const { variant, outsideFaultModel } = subject;
-  const verdicts = {
-    verdict: score.verdict,
-    caveats: score.caveats ?? [],
-    notTested: score.notTested ?? [],
-    choice: checkChoice(system.claim, score).verdict,
-  };
   const facts = outlineOf(system) as SystemFacts;
   return {
     system: system.name,
@@ -42,23 +36,24 @@ export function overviewRowOf(
     facts,
     codeVersion: codeVersion(system),
     incomplete,
-    ...verdicts,
+    outsideClaim: whyOutsideClaim(system),
+    ...judgement,
   };
 }
 
 /** The rows of a search, including those of which every run ended in an error. */
 export function searchedRows(
   systems: readonly System[],
-  scores: readonly SystemScore[],
+  scores: readonly (Subject & { readonly judgement: Judgement })[],
   broken: readonly ReportedError[],
   incomplete: string | undefined,
 ): readonly OverviewRow[] {
   const errors = Map.groupBy(broken, ({ request }) => subjectKey(request));
-  const scored = new Map(scores.map((one) => [subjectKey(one), one.score]));
+  const scored = new Map(scores.map((one) => [subjectKey(one), one.judgement]));
   const subjects = new Map([...scores, ...broken.map(({ request }) => request)].map((one) => [subjectKey(one), one]));
   return [...subjects].map(([key, subject]) => {
-    const score = scored.get(key) ?? { ...scoreRuns([]), verdict: 'unknown' };
-    const row = overviewRowOf(systemNamed(systems, subject.system), subject, score, incomplete);
+    const judgement = scored.get(key) ?? withoutClaim({ ...scoreRuns([]), verdict: 'unknown' });
+    const row = overviewRowOf(systemNamed(systems, subject.system), subject, judgement, incomplete);
     return errors.has(key) ? { ...row, errors: errors.get(key)! } : row;
   });
 }
@@ -85,16 +80,18 @@ export function judgeRow(
 ): OverviewRow {
   const { system: name, variant, outsideFaultModel } = runs[0]!;
   const subject = { system: name, variant, outsideFaultModel };
-  const score = partialScore(scoreRuns(runs), incomplete);
   const system = attempt(() => systemNamed(systems, name));
+  const replayable = runs.map((run) => ({ ...run, reproduce: system && replayCommandOf(system, run) }));
+  const score = partialScore(scoreRuns(replayable), incomplete);
   if (system === undefined) {
     const claim = { guarantees: [], tradeoffs: [], outsideFaultModel: [] };
     const facts = { name, variants: [], claim } as unknown as SystemFacts;
-    const verdicts = { verdict: score.verdict, caveats: score.caveats ?? [], choice: 'unknown' } as const;
-    return { ...subject, facts, codeVersion: version, incomplete, ...verdicts };
+    return { ...subject, facts, codeVersion: version, incomplete, ...withoutClaim(score) };
   }
   const checked = score.guarantees.map((one) => one.name);
-  const isWhole = system.claim.guarantees.every((one) => one.isImplicit === true || checked.includes(one.name));
+  const isWhole = system.claim.guarantees.every(
+    ({ name: one, isImplicit, appliesTo }) => isImplicit === true || appliesTo !== undefined || checked.includes(one),
+  );
   const isNarrowed = isNarrowedSearch(system, runs.map(faultsName), runs.length);
   const judged = judgeScore(system.claim, score, { isNarrowed, named: isWhole ? undefined : checked });
   return { ...overviewRowOf(system, subject, judged, incomplete), codeVersion: version };

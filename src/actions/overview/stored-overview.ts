@@ -1,17 +1,20 @@
 // What a report folder stores, and the pages that follow from it.
 import { dirname, join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
+import { currentName, systemNamed } from '../../definition/systems/look-up.ts';
 import type { System } from '../../definition/systems/system.ts';
 import type { CaseEntry, CaseLink, Measured, OverviewRow } from '../../report/html/report-view.ts';
 import { writePages } from '../../report/html/write-report.ts';
 import type { Terminal } from '../../report/terminal.ts';
+import { whyOutsideClaim } from '../../search/campaign/choose-settings.ts';
 import { lockResults, ResultsFileError } from '../../search/campaign/results-lock.ts';
 import { readResults, RESULTS_FILE, writeResults } from '../../search/campaign/stored-results.ts';
 import { CaseError, validateFile } from '../../search/cases/case-file.ts';
 import { subjectKey } from '../../search/plans/setting.ts';
+import { attempt } from '../../support/attempt.ts';
 import { deadlineIn, hasPassed } from '../../support/deadline.ts';
 import { isOwnFile, keepCopy } from '../../support/own-files.ts';
-import { casesBeside, failureStatus } from './failures.ts';
+import { casesBeside, failsOn, failureStatus } from './failures.ts';
 import { currentVersion, judgeRow, type Searches } from './rows.ts';
 
 export interface Overview extends Searches {
@@ -33,7 +36,11 @@ export function writeOverview(
   const isCurrent = (row: OverviewRow): boolean =>
     row.codeVersion === currentVersion(systems, row.system, row.facts.source);
   const marked = rows.map((row) => ({ ...row, isOtherCode: !isCurrent(row) }));
-  const links = cases.map((entry) => ({ ...entry, status: failureStatus(entry, rows, systems) }));
+  const links = cases.map((entry) => {
+    const row = rows.find((one) => subjectKey(one) === subjectKey(entry.result));
+    const current = currentVersion(systems, entry.result.system, (entry.trial ?? row?.facts)?.source);
+    return { ...entry, status: failureStatus(entry, rows, systems), isOtherCode: !failsOn(entry, current) };
+  });
   return writePages(directory, systems, results, links, { ...measured, rows: marked });
 }
 
@@ -48,15 +55,32 @@ export function saveOverview(directory: string, { results, rows, cases }: Overvi
  * @throws CaseError if it is invalid
  */
 export function readOverview(path: string, systems: readonly System[]): Overview {
-  const { overview, results, incomplete, codeVersion = 'unknown' } = readResults(path);
+  const { overview, results: stored, incomplete, codeVersion = 'unknown' } = readResults(path);
+  const renamed = <T extends { readonly system: string }>(one: T): T => ({
+    ...one,
+    system: currentName(systems, one.system),
+  });
+  const results = stored.map(renamed);
   if (overview !== undefined) {
     const { rows, cases } = validateFile<Overview>(path, overview, 'overview', 'the results of a report');
-    return { rows, results, cases: cases.map(withoutStatus) };
+    return {
+      rows: rows.map((row) => completeRow(renamed(row), systems)),
+      results,
+      cases: cases.map((entry) => withoutStatus({ ...entry, result: renamed(entry.result) })),
+    };
   }
   const rows = [...Map.groupBy(results, subjectKey).values()].map((runs) =>
     judgeRow(systems, runs, { codeVersion, incomplete }),
   );
   return { rows, results, cases: casesBeside(dirname(path), { rows, results }) };
+}
+
+/** Up to release 1.5, a row had neither the measures of its choice, nor whether the claim covers its design. */
+function completeRow(row: OverviewRow, systems: readonly System[]): OverviewRow {
+  const { measures, notTested = [] } = row as Partial<OverviewRow>;
+  if (measures !== undefined) return row;
+  const outsideClaim = attempt(() => whyOutsideClaim(systemNamed(systems, row.system)));
+  return { ...row, notTested, measures: [], outsideClaim };
 }
 
 /** Release 1.3 stored a status, but not the code on which a case had passed. */

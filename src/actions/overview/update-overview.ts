@@ -112,7 +112,7 @@ function outlast(
 /**
  * A search may miss a bug that it found before, or one that has returned. Only the saved case can show that it is gone.
  *
- * @param stillFailing gets the case if it is run, and fails
+ * @param stillFailing gets the case if it fails on this code
  */
 async function tryAgain(
   directory: string,
@@ -125,30 +125,33 @@ async function tryAgain(
   const { guarantee } = entry.signature!;
   const system = systemNamed(update.systems, result.system);
   const version = codeVersion(system);
-  // Until the code changes, a narrower search is an experiment, and its verdict is its own.
-  const isUntouched = entry.codeVersion === version && entry.isRechecked !== true;
-  if (isUntouched && failsOn(entry, version)) {
-    if (isBug(result)) terminal.err(`earlier failure ${entry.caseFile}: open, since the code has not changed\n`);
+  const caseFile = locateCase(directory, entry);
+  const isAsked = update.guarantees?.includes(guarantee) !== false;
+  const reportFailing = (): void => {
+    if (system.expectedVerdict === 'violated' || !isBug(result)) return;
+    const { variant, outsideFaultModel } = result;
+    const reproduce = caseCommand(system, 'replay', caseFile);
+    stillFailing.push({ system: system.name, variant, outsideFaultModel, guarantee, caseFile, reproduce });
+  };
+  if (entry.codeVersion === version && failsOn(entry, version)) {
+    // The same plan on the same code fails again, unless it runs in real time.
+    if (canRerun(system) && isAsked) reportFailing();
+    else if (isBug(result)) terminal.err(`earlier failure ${entry.caseFile}: open, since the code has not changed\n`);
     return withTrial(entry, system, 'violated');
   }
   // A case that fails is run each time, so that repeating a command gives the same exit code.
   const isSettled = trial?.codeVersion === version && trial.verdict !== 'violated';
   const isAffordable = costOf(system) !== 'slow' && !hasPassed(update.deadline) && !terminal.signal.aborted;
-  if (isSettled || !canRerun(system) || !isAffordable || update.guarantees?.includes(guarantee) === false) return entry;
-  const caseFile = locateCase(directory, entry);
+  if (isSettled || !canRerun(system) || !isAffordable || !isAsked) return entry;
   const recorded = unlessInvalid(() => readCase([system], caseFile), terminal);
   // Other flags make another test, which may be unable to show the failure.
   if (recorded === undefined || !isDeepStrictEqual(recorded.plan.options ?? {}, system.source?.options ?? {}))
     return entry;
   const { verdict } = await recheck(system, recorded, guarantee);
-  const tried = withTrial({ ...entry, isRechecked: true }, system, verdict);
+  const tried = withTrial(entry, system, verdict);
   if (verdict !== 'violated')
     terminal.err(`earlier failure ${entry.caseFile}: ${failureStatus(tried, [], [system])}\n`);
-  else if (system.expectedVerdict !== 'violated') {
-    const { variant, outsideFaultModel } = result;
-    const reproduce = caseCommand(system, 'replay', caseFile);
-    stillFailing.push({ system: system.name, variant, outsideFaultModel, guarantee, caseFile, reproduce });
-  }
+  else reportFailing();
   return tried;
 }
 

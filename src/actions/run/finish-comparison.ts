@@ -52,7 +52,7 @@ function formatComparison(
   const rows = designs.map(({ label, score }, row) => [
     label,
     ...measures.map(({ readings }) => readings[row]?.text ?? '-'),
-    paintVerdict(score.verdict),
+    paintVerdict(score.standing),
   ]);
   const head = stackTitles(['design', ...measures.map(({ title }) => title), 'verdict']);
   return [method, '', ...formatTable([...head, ...rows]), '', ...notes.flatMap((note) => wrapLine(note, columns, 0))];

@@ -1,8 +1,10 @@
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { judgeScore } from '../../checkers/core/claims/judge.ts';
+import { judgeScore, withoutClaim } from '../../checkers/core/claims/judge.ts';
 import { partialScore, type Score, scoreRuns } from '../../checkers/core/claims/scorecard.ts';
+import { combinedStanding, summarizeClaim } from '../../checkers/core/claims/summary.ts';
 import { combinedVerdict, describeUnexpected, overallVerdict } from '../../checkers/core/verdict.ts';
-import { parseSystemName } from '../../definition/systems/designs.ts';
+import { designOf, withoutPrice } from '../../definition/systems/designs.ts';
 import { systemNamed, variantNamed } from '../../definition/systems/look-up.ts';
 import type { System } from '../../definition/systems/system.ts';
 import { caseCommand } from '../../report/command-line.ts';
@@ -15,7 +17,7 @@ import { EXIT_INTERNAL, EXIT_INTERRUPTED, EXIT_USAGE, exitCodeOf, type Terminal 
 import { CampaignTally, type SettingTally } from '../../search/campaign/campaign-tally.ts';
 import { SHARED_SEEDS } from '../../search/campaign/campaign.ts';
 import { narrowOutcome } from '../../search/campaign/choose-guarantees.ts';
-import { isNarrowedSearch } from '../../search/campaign/choose-settings.ts';
+import { isNarrowedSearch, whyOutsideClaim } from '../../search/campaign/choose-settings.ts';
 import type { FailureGroup } from '../../search/campaign/failure-groups.ts';
 import { MemoryResults, type Results } from '../../search/campaign/memory-results.ts';
 import { ResultsFile } from '../../search/campaign/results-file.ts';
@@ -25,6 +27,7 @@ import {
   type CanaryReport,
   type KeptGroup,
   type SettingScore,
+  type StillFailing,
   type StopReason,
   type SystemScore,
   whyIncomplete,
@@ -140,16 +143,17 @@ export async function summarize(finished: Finished, terminal: Terminal): Promise
   const scoreOf = ({ setting, score }: SettingTally): Score =>
     addNotes(partialScore(score.score(), incomplete), setting.system);
   const settings = tally.settings.map((own) => scoreSetting(systems, own, scoreOf(own), kept.groups, otherCases));
-  const scores = tally.systems.map((own) => {
+  const searches = tally.systems.map((own) => {
     const { system, variant, outsideFaultModel } = own.setting;
     const tested = systemNamed(systems, system);
     const { claim, expectedVerdict: expected = null } = tested;
     const whole = scoreOf(own);
     const isNarrowed = isNarrowedSearch(tested, [...own.presets], whole.runs);
-    const score = judgeScore(claim, whole, { isNarrowed, named: finished.guarantee });
+    const judgement = judgeScore(claim, whole, { isNarrowed, named: finished.guarantee });
     return {
       system,
-      cap: claim.cap,
+      design: designOf(tested),
+      outsideClaim: whyOutsideClaim(tested),
       expected,
       variant,
       outsideFaultModel,
@@ -157,9 +161,17 @@ export async function summarize(finished: Finished, terminal: Terminal): Promise
       seeds: own.seeds,
       depth: depthOf(own.marks.counts()),
       ...(isSilentCluster(own.marks.counts()) && { isSilentCluster: true }),
-      score,
+      whole,
+      judgement,
     };
   });
+  const summarizeWith = (earlier: readonly StillFailing[]): readonly SystemScore[] =>
+    searches.map(({ whole, judgement, ...one }) => {
+      const own = earlier.filter((failure) => subjectKey(failure) === subjectKey(one));
+      const cases = own.map(({ guarantee }) => ({ guarantee, verdict: 'violated' as const }));
+      return { ...one, score: summarizeClaim(systemNamed(systems, one.system).claim, whole, judgement, cases) };
+    });
+  const scores = summarizeWith([]);
   const [expected = null, another] = new Set(scores.map((one) => one.expected));
   const ofSystems = combinedVerdict(scores.map(({ score }) => score));
   const overall = incomplete === undefined ? ofSystems : overallVerdict([ofSystems, 'unknown']);
@@ -173,11 +185,13 @@ export async function summarize(finished: Finished, terminal: Terminal): Promise
         refuseForeignReport(directory);
         const extra = injected.map(({ result }) => result);
         const rows = [
-          ...searchedRows(systems, scores, broken, incomplete),
-          ...extra.map((one) => overviewRowOf(systemNamed(systems, one.system), one, scoreRuns([one]), undefined)),
+          ...searchedRows(systems, searches, broken, incomplete),
+          ...extra.map((one) =>
+            overviewRowOf(systemNamed(systems, one.system), one, withoutClaim(scoreRuns([one])), undefined),
+          ),
         ];
         const unshown = kept.groups.flatMap(({ hasPage, fastest }) => (hasPage === false ? fastest : []));
-        prices = await keepPrices(finished, directory, scores, results, terminal);
+        prices = await keepExamples(finished, directory, scores, results, terminal);
         const examples = [...injected, ...prices];
         const runs = { results: [...results, ...extra], failures: kept.shown, examples, unshown };
         // The report code is loaded lazily, since most passing runs do not need it.
@@ -191,15 +205,14 @@ export async function summarize(finished: Finished, terminal: Terminal): Promise
       })
     : null;
   const stillFailing = updated?.stillFailing ?? [];
-  const withEarlierFailures = (one: SystemScore): SystemScore =>
-    stillFailing.some((failure) => subjectKey(failure) === subjectKey(one))
-      ? { ...one, score: { ...one.score, verdict: 'violated' } }
-      : one;
+  const summaries = summarizeWith(stillFailing);
+  const verdict = stillFailing.length > 0 ? 'violated' : overall;
   const parts = planned === 1 && lastRun && systemNamed(systems, lastRun.result.system).runner.partsOf?.(lastRun.run);
   return {
     ...(parts && { parts }),
     codeVersion: head.codeVersion,
-    verdict: stillFailing.length > 0 ? 'violated' : overall,
+    verdict,
+    standing: verdict === 'holds' ? combinedStanding(summaries.map(({ score }) => score.standing)) : verdict,
     ended,
     incomplete: incomplete ?? null,
     expected: another === undefined ? expected : null,
@@ -209,7 +222,7 @@ export async function summarize(finished: Finished, terminal: Terminal): Promise
     planned,
     finished: tally.finished,
     settings,
-    systems: scores.map(withEarlierFailures),
+    systems: summaries,
     failures: kept.groups,
     ...(stillFailing.length > 0 && { stillFailing }),
     faultNeeds: await groupByNeeds(
@@ -220,17 +233,17 @@ export async function summarize(finished: Finished, terminal: Terminal): Promise
     ),
     broken,
     canary: canaryReport,
-    prices: (updated ? prices : []).map(({ result }) => ({
-      system: parseSystemName(result.system).design,
-      page: join(directory!, casePageName(result)),
-    })),
+    prices: (updated ? prices : [])
+      .map(({ result }) => ({ system: withoutPrice(result.system), page: join(directory!, casePageName(result)) }))
+      // The overview has no page for the price of a system with an open failure.
+      .filter(({ page }) => existsSync(page)),
     report: updated?.index ?? null,
     lastRun: lastRunFiles,
   };
 }
 
-/** Saves an example of what each system gives up, if the user wants a report, and the system has no failure to show. */
-async function keepPrices(
+/** If the user wants a report, saves examples of what each system gives up, and of its limitations. Returns the former. */
+async function keepExamples(
   finished: Finished,
   directory: string,
   scores: readonly SystemScore[],
@@ -239,10 +252,12 @@ async function keepPrices(
 ): Promise<readonly FailureCase[]> {
   const { systems, isReportWanted, deadline } = finished;
   const prices: FailureCase[] = [];
-  for (const { system } of scores.filter((one) => isBug(one) && one.cap && one.score.verdict !== 'violated')) {
+  for (const { system: name, score } of scores.filter((one) => isBug(one) && one.outsideClaim === undefined)) {
     if (isReportWanted !== true || terminal.signal.aborted || hasPassed(deadline)) break;
-    const { keepPrice } = await import('../overview/examples.ts');
-    const price = await keepPrice(systemNamed(systems, system), results, directory, finished, terminal);
+    const { keepExcused, keepPrice } = await import('../overview/examples.ts');
+    const system = systemNamed(systems, name);
+    await keepExcused(system, results, directory);
+    const price = score.price && (await keepPrice(system, results, directory, finished, terminal));
     if (price !== undefined) prices.push(price);
   }
   return prices;

@@ -1,7 +1,4 @@
-import { checkChoice } from '../../checkers/core/claims/choice.ts';
-import { judgeScore } from '../../checkers/core/claims/judge.ts';
-import { priceOfChoice, timesPaid } from '../../checkers/core/claims/prices.ts';
-import { scoreRuns } from '../../checkers/core/claims/scorecard.ts';
+import { summarizeRuns } from '../../checkers/core/claims/summary.ts';
 import type { Catalog } from '../../definition/catalog.ts';
 import { systemNamed } from '../../definition/systems/look-up.ts';
 import { MIN_SAMPLE } from '../../report/measures.ts';
@@ -33,13 +30,11 @@ export async function runUntilTested(
     const own = outcomes.flatMap((outcome) =>
       'result' in outcome && outcome.result.system === system ? outcome.result : [],
     );
-    const score = judgeScore(claim, scoreRuns(own), { isNarrowed: true });
-    const { measures, verdict } = checkChoice(claim, score);
+    const { choice, price, notTested } = summarizeRuns(claim, own);
     // A scripted partition adds requests on a minority side. Random faults add the situations that are missing.
-    const price = priceOfChoice(claim);
-    const isUnpaid = price !== undefined && timesPaid(price, score) === 0;
-    if (scenario !== undefined) return isUnpaid || (measures[0]?.requests ?? MIN_SAMPLE) < MIN_SAMPLE;
-    return verdict === 'vacuous' || score.notTested !== undefined;
+    if (scenario !== undefined)
+      return price?.observed === 0 || (choice?.measures[0]?.requests ?? MIN_SAMPLE) < MIN_SAMPLE;
+    return choice?.standing === 'vacuous' || notTested.length > 0;
   };
   for (let round = 0; round < SHARED_SEEDS && !signal.aborted; round++) {
     const requests = settings.flatMap((setting, i) =>

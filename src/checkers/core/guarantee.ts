@@ -113,6 +113,8 @@ export interface ChoiceTest {
   covers(declared: OperationClass, f: string): boolean;
   /** For a guarantee that tolerates stray failures: the requests that were owed an answer. */
   owedIn?(this: void, history: History): readonly Invocation[];
+  /** For each unanswered request that a limitation excused, the note that names the limitation. */
+  excusesIn?(this: void, history: History): readonly string[];
 }
 
 /** The number of times that a trade-off was observed, the number of opportunities for it, and an example in words. */

@@ -1,4 +1,4 @@
-import { type SettingFacts, listSettings } from '../../definition/systems/designs.ts';
+import { listSettings, parseDesign, type SettingFacts } from '../../definition/systems/designs.ts';
 import { presetsOf, systemNamed, whyUnsupported } from '../../definition/systems/look-up.ts';
 import type { System } from '../../definition/systems/system.ts';
 import { durationText } from '../../history/text/plain-text.ts';
@@ -35,7 +35,7 @@ export const LIST: CommandDefinition = {
     const names = args.flatMap((name) => {
       if (isSourceFile(name)) return exported.map((system) => system.name);
       const settings = SIMULATED_STORES.has(name) ? all.filter((system) => system.name.startsWith(`${name}/`)) : [];
-      return [name, ...settings.map((system) => system.name)];
+      return [parseDesign(name).system, ...settings.map((system) => system.name)];
     });
     const known = [
       ...[...all, ...allPresets(all), ...allIncidents(all), ...SCHEDULE_PARTS].map(({ name }) => name),

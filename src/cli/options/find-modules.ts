@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { extname } from 'node:path';
-import { parseSystemName } from '../../definition/systems/designs.ts';
+import { parseDesign } from '../../definition/systems/designs.ts';
 import type { TestModule } from '../../services/load-catalog.ts';
 import { SIMULATED_STORES, STORE_NAMES, storeFile } from '../../services/stores/catalogue.ts';
 import { UsageError } from '../../support/errors.ts';
@@ -43,7 +43,7 @@ export function findModules(
   if (file && given.length > 0 && given.every(isSourceFile)) return [...others, { ...changes, file }];
   if (file) return [bundled.href, ...others, { ...changes, file }];
   const own = { ...changes, isBundled: true };
-  const names = [...new Set(given.map((name) => parseSystemName(name).base.split('/')[0]!))];
+  const names = [...new Set(given.map((name) => parseDesign(name).system.split('/')[0]!))];
   const stores = names.flatMap((name) => {
     const store = SIMULATED_STORES.get(name);
     return store === undefined ? [] : [{ ...own, file: storeFile(store), name }];

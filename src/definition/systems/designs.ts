@@ -1,12 +1,12 @@
-// A design is a system with some of its settings fixed. Its name says which, as in `dynamo@readQuorum=1@writeQuorum=1`.
-// Plans, cases and results record that name, so they replay with the settings, and never count for the system itself.
+// A design is a system with some of its settings fixed, or checked for a price. Files and commands spell it as one name,
+// such as `dynamo@writeQuorum=1+stale-reads`, so its results never count for the system itself.
 import { pricesOf } from '../../checkers/core/claims/prices.ts';
 import { UsageError } from '../../support/errors.ts';
 import { UnknownNameError } from '../../support/unknown-name-error.ts';
 import { Random } from '../../workloads/random.ts';
 import type { Settings } from '../plan.ts';
 import type { DefinedSystem } from './definition.ts';
-import type { SettingRanges, System } from './system.ts';
+import type { Design, SettingRanges, System } from './system.ts';
 
 /** A setting that a design can fix. */
 export interface SettingFacts {
@@ -56,7 +56,7 @@ function settableMechanisms(system: System): Settings {
  */
 export function withSettings(system: System, settings: Readonly<Record<string, GivenValue>>): System {
   if (Object.keys(settings).length === 0) return system;
-  const { base, settings: earlier } = parseSystemName(system.name);
+  const { system: base, settings: earlier } = designOf(system);
   const known = listSettings(system);
   for (const [name, value] of Object.entries(settings)) {
     const facts = known.find((one) => one.name === name);
@@ -68,8 +68,7 @@ export function withSettings(system: System, settings: Readonly<Record<string, G
     if ((earlier[name] ?? value) !== value)
       throw new SettingError(`setting ${name} of ${base} is given twice, as ${earlier[name]} and as ${value}.`);
   }
-  const assignments = Object.entries({ ...earlier, ...settings }).map(([name, value]) => `${name}=${value}`);
-  return { ...system, name: [base, ...assignments.sort()].join('@') };
+  return withDesign(system, { settings: { ...earlier, ...(settings as Settings) } });
 }
 
 function whyInvalid({ type, covered }: SettingFacts, value: GivenValue): string | undefined {
@@ -92,32 +91,47 @@ export function withPrice(system: System, price: string): System {
   const guarantee = prices.find(({ name }) => name === price);
   const names = prices.map(({ name }) => name);
   if (guarantee === undefined) throw new UnknownNameError(`price of ${system.name}`, price, names);
-  return { ...system, name: `${system.name}+${price}`, claim: { ...system.claim, guarantees: [guarantee] } };
+  return { ...withDesign(system, { price }), claim: { ...system.claim, guarantees: [guarantee] } };
 }
 
-/** The parts of a name such as `dynamo@writeQuorum=1+stale-reads`. */
-export interface SystemName {
-  /** The system as it was defined. */
-  readonly base: string;
-  readonly settings: Settings;
-  /** The name without the price. */
-  readonly design: string;
-  /** See `withPrice`. */
-  readonly price: string | undefined;
+export function designOf({ name, design }: Pick<System, 'name' | 'design'>): Design {
+  return design ?? { system: name, settings: {} };
+}
+
+function withDesign(system: System, changes: Partial<Design>): System {
+  const design = { ...designOf(system), ...changes };
+  return { ...system, name: formatDesign(design), design };
+}
+
+/** Such as `readQuorum=1`, sorted. */
+export function assignmentsOf({ settings }: Design): readonly string[] {
+  const assignments = Object.entries(settings).map(([name, value]) => `${name}=${value}`);
+  return assignments.sort();
+}
+
+export function formatDesign(design: Design): string {
+  return [design.system, ...assignmentsOf(design)].join('@') + (design.price === undefined ? '' : `+${design.price}`);
+}
+
+/** The name of the system that pays a price. Any other name stays as it is. */
+export function withoutPrice(name: string): string {
+  const { system, settings } = parseDesign(name);
+  return formatDesign({ system, settings });
 }
 
 /** Any other text, which a stored result may have, counts as the name of a system. */
 const DERIVED_NAME = /^(?<design>[^@+]+(?:@[^@+=]+=(?:true|false|-?\d+(?:\.\d+)?(?:e-\d+)?))*)(?:\+(?<price>[\w-]+))?$/;
 
-export function parseSystemName(name: string): SystemName {
+/** Reads a name from a file or a command. A loaded system has its `designOf`. */
+export function parseDesign(name: string): Design {
   const { design, price } = DERIVED_NAME.exec(name)?.groups ?? {};
-  if (design === undefined) return { base: name, settings: {}, design: name, price: undefined };
-  const [base = '', ...assignments] = design.split('@');
+  if (design === undefined) return { system: name, settings: {} };
+  const [system = '', ...assignments] = design.split('@');
   const settings = assignments.map((assignment) => {
     const [setting = '', value = ''] = assignment.split('=');
     return [setting, parseSettingValue(value) as Settings[string]] as const;
   });
-  return { base, settings: Object.fromEntries(settings), design, price };
+  return { system, settings: Object.fromEntries(settings), ...(price !== undefined && { price }) };
 }
 
 /** Text that is no decimal number, `true` or `false` stays text, so that `withSettings` can say what is expected. */

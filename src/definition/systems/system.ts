@@ -140,6 +140,8 @@ export interface HasSource {
 /** A system under test: its claim, how to generate its plans, and how to build it in a simulation. */
 export interface System extends Pick<FaultField, 'primaries' | 'whyImmune' | 'faultLimits'> {
   readonly name: string;
+  /** Set if the system was derived from another, as by `--set`. */
+  readonly design?: Design;
   /** One-line description. */
   readonly title: string;
   readonly claim: Claim;
@@ -333,4 +335,13 @@ export interface PartResult {
   readonly causes: readonly string[];
   /** The failures that it has shown, but that the test accepts. */
   readonly accepted: readonly string[];
+}
+
+/** A system with some of its settings fixed, or checked only for something that it gives up. */
+export interface Design {
+  /** The name of the system as it was defined. */
+  readonly system: string;
+  readonly settings: Settings;
+  /** `refusal`, or the name of a trade-off. */
+  readonly price?: string;
 }

@@ -1,6 +1,7 @@
 import { type ComponentChildren, createContext, type VNode } from 'preact';
 import { renderToStaticMarkup } from 'preact-render-to-string';
-import type { Exercised, VerdictKind } from '../../checkers/core/verdict.ts';
+import type { Standing } from '../../checkers/core/claims/summary.ts';
+import type { Exercised } from '../../checkers/core/verdict.ts';
 import { clipped, countedWords, countText, printable } from '../../history/text/plain-text.ts';
 import { type GuaranteeTerms, termsText } from '../../history/text/wording.ts';
 import { shownCounters } from '../counters.ts';
@@ -124,12 +125,18 @@ export function TableHead({ titles, classes }: TableHeadProps): VNode {
   );
 }
 
-const SIGNS: Readonly<Record<VerdictKind, string>> = { holds: '✓', violated: '✕', unknown: '?', vacuous: '○' };
+const SIGNS: Readonly<Record<Standing, string>> = {
+  holds: '✓',
+  'partly tested': '◐',
+  violated: '✕',
+  unknown: '?',
+  vacuous: '○',
+};
 
 /** A verdict as sign and word, so that colour is not the only distinction. */
-export function VerdictMark({ verdict }: { readonly verdict: VerdictKind }): VNode {
+export function VerdictMark({ verdict }: { readonly verdict: Standing }): VNode {
   return (
-    <span class={`verdict ${verdict}`}>
+    <span class={`verdict ${verdict.replace(' ', '-')}`}>
       <span aria-hidden="true">{SIGNS[verdict]}</span> {verdict}
     </span>
   );

@@ -1,4 +1,4 @@
-import { parseSystemName } from '../../definition/systems/designs.ts';
+import { withoutPrice } from '../../definition/systems/designs.ts';
 import { crc32 } from '../../history/bytes.ts';
 import { fileNameOf } from '../../history/text/plain-text.ts';
 import type { RunResult } from '../../search/plans/run-result.ts';
@@ -10,7 +10,7 @@ const LONGEST = 48;
 
 /** File name of a system's page. */
 export function systemPageName(system: string): string {
-  return `system-${safePart(parseSystemName(system).design)}.html`;
+  return `system-${safePart(withoutPrice(system))}.html`;
 }
 
 /** File name of the page that compares designs, such as `designs-store-readquorum.html`. */
@@ -19,12 +19,15 @@ export function designsPageName({ system, designs }: DesignComparison): string {
   return `designs-${safePart([system, ...settings].join('-').toLowerCase())}.html`;
 }
 
+/** Marks the page of a run in which a limitation excused requests. */
+export const EXCUSED_SUFFIX = '.excused';
+
 /** A failure report's file name, which is valid on all file systems and in links. */
-export function casePageName(result: RunResult): string {
+export function casePageName(result: RunResult, suffix = ''): string {
   const { system, variant, outsideFaultModel, seed } = result;
   const faults = outsideFaultModel === null ? faultsName(result) : `outside-${outsideFaultModel}`;
   const parts = [system, ...(variant === null ? [] : [variant]), faults].map(safePart);
-  return `case-${parts.join('-')}-${seed}.html`;
+  return `case-${parts.join('-')}-${seed}${suffix}.html`;
 }
 
 /** The report file name for an external history, such as `history-store-queue-edn.html` for `store/queue.edn`. */

@@ -1,12 +1,14 @@
 import type { GuaranteeResult } from '../../checkers/core/claims/claim-result.ts';
-import { partialScore, type Score, scoreRuns } from '../../checkers/core/claims/scorecard.ts';
-import { type Assumption, overallVerdict, type VerdictKind } from '../../checkers/core/verdict.ts';
+import { type Judgement, judgeScore, withoutClaim } from '../../checkers/core/claims/judge.ts';
+import { partialScore, scoreRuns } from '../../checkers/core/claims/scorecard.ts';
+import { type CaseVerdict, type ClaimSummary, summarizeClaim } from '../../checkers/core/claims/summary.ts';
+import type { Assumption, VerdictKind } from '../../checkers/core/verdict.ts';
 import type { Spec } from '../../checkers/linearizability/spec.ts';
 import type { SpecName } from '../../checkers/linearizability/specs/catalog.ts';
 import type { Progress } from '../../checkers/progress/measure-progress.ts';
 import type { Run } from '../../definition/run.ts';
 import type { Claim } from '../../definition/systems/claim.ts';
-import { parseSystemName } from '../../definition/systems/designs.ts';
+import { parseDesign, withoutPrice } from '../../definition/systems/designs.ts';
 import type { System } from '../../definition/systems/system.ts';
 import type { History } from '../../history/history.ts';
 import type { BoundaryRow } from '../../search/campaign/boundary.ts';
@@ -42,20 +44,20 @@ export interface CaseEntry extends Pick<FailureCase, 'caseFile' | 'result'> {
   readonly trial?: { readonly verdict: VerdictKind; readonly codeVersion: string; readonly source?: System['source'] };
   /** The versions of the code on which a trial has failed. */
   readonly failedOn?: readonly string[];
-  /** Whether a search has run it again, which searches do once the code has changed. */
-  readonly isRechecked?: boolean;
   /** Whether the latest search found it. */
   readonly isLatest?: boolean;
 }
 
 export interface CaseLink extends CaseEntry {
   readonly status?: FailureStatus | undefined;
+  /** Whether it was last seen to fail on other code. */
+  readonly isOtherCode?: boolean;
   /** Undefined if an earlier command wrote the page. */
   readonly failure?: FailureCase | undefined;
 }
 
 /** The runs on one version of the code: of a system, of one of its variants, or under a fault outside its fault model. */
-export interface OverviewRow extends Pick<RunResult, 'system' | 'variant' | 'outsideFaultModel'> {
+export interface OverviewRow extends Pick<RunResult, 'system' | 'variant' | 'outsideFaultModel'>, Judgement {
   /** The system as it was then, with only those fields that the index shows. */
   readonly facts: SystemFacts;
   readonly codeVersion: string;
@@ -64,12 +66,8 @@ export interface OverviewRow extends Pick<RunResult, 'system' | 'variant' | 'out
   readonly incomplete?: string | undefined;
   /** The runs on this code that ended in an error, and have not had a verdict since. */
   readonly errors?: readonly ReportedError[];
-  /** As the console printed them. They also depend on what a search was meant to test, which its runs don't show. */
-  readonly verdict: VerdictKind;
-  readonly caveats: readonly string[];
-  readonly notTested?: readonly string[];
-  /** The verdict on the CAP choice. */
-  readonly choice: VerdictKind;
+  /** Why the system's claim does not cover this design. */
+  readonly outsideClaim?: string | undefined;
 }
 
 /** The data of all pages of a report. Its order doesn't depend on the order in which runs ended. */
@@ -84,6 +82,8 @@ export interface ReportView {
   readonly measured: Measured;
   /** Data of a system; undefined if this version doesn't have it. */
   factsOf(name: string): SystemFacts | undefined;
+  /** See `summarizeSystem`. */
+  summaryOf(name: string): ClaimSummary;
 }
 
 /** The parts of a system that a report shows. Plain data. */
@@ -204,13 +204,26 @@ export function isBug(run: Pick<RunResult, 'system' | 'variant' | 'outsideFaultM
 
 /** Whether a run was checked for something that its system gives up. See `withPrice`. */
 export function isPrice({ system }: Pick<RunResult, 'system'>): boolean {
-  return parseSystemName(system).price !== undefined;
+  return parseDesign(system).price !== undefined;
 }
 
-/** The case that shows a price on the code of a system's runs. */
-export function priceCase(view: ReportView, name: string, price: string | undefined): CaseLink | undefined {
+/** The case that shows a system's price on the code of its runs. */
+export function priceCase(view: ReportView, name: string): CaseLink | undefined {
   const version = correctRow(view, name)?.codeVersion;
-  return view.prices.find(({ result, codeVersion }) => result.system === `${name}+${price}` && codeVersion === version);
+  return view.prices.find(({ result, codeVersion }) => withoutPrice(result.system) === name && codeVersion === version);
+}
+
+/** Why a system's claim does not cover a design of it; undefined if it does. */
+export function outsideClaimOf({ measured }: ReportView, name: string): string | undefined {
+  return measured.rows?.find((row) => row.system === name)?.outsideClaim;
+}
+
+/** The part of a report that is about some systems. */
+export function restrictView(view: ReportView, names: readonly string[]): ReportView {
+  const results = view.results.filter(({ system }) => names.includes(system));
+  const cases = view.cases.filter(({ result }) => names.includes(result.system));
+  const rows = (view.measured.rows ?? []).filter(({ system }) => names.includes(system));
+  return { ...view, results, cases, names, groups: groupRuns(results), measured: { ...view.measured, rows } };
 }
 
 /** The search of a correct system within its fault model. */
@@ -229,42 +242,28 @@ export function failingVersionsOf({ codeVersion, trial, failedOn = [] }: CaseEnt
   return [...(codeVersion === undefined ? [] : [codeVersion]), ...failedOn, ...latest];
 }
 
-/**
- * A verdict on a system, or on one of its guarantees, can be no better than its open failures allow. Nor does a later fix
- * change that the code of its runs has failed.
- */
-export function withOpenFailures(
-  view: ReportView,
-  name: string,
-  verdict: VerdictKind,
-  guarantee?: string,
-): VerdictKind {
+/** What the failures of a system show. A later fix doesn't change that the code of its runs has failed. */
+function caseVerdictsOf(view: ReportView, name: string): readonly CaseVerdict[] {
   const version = correctRow(view, name)?.codeVersion;
-  const verdicts = view.cases
+  return view.cases
     .filter(({ result }) => result.system === name && isBug(result) && isViolated(result))
-    .filter(({ signature }) => guarantee === undefined || signature?.guarantee === guarantee)
-    .flatMap((entry): readonly VerdictKind[] => {
-      const { status = 'new' } = entry;
-      if (status !== 'fixed') return [VERDICT_OF_STATUS[status]];
-      return version !== undefined && failingVersionsOf(entry).includes(version) ? ['violated'] : [];
+    .flatMap((entry): CaseVerdict | [] => {
+      const { status = 'new', signature } = entry;
+      if (status !== 'fixed') return { guarantee: signature?.guarantee, verdict: VERDICT_OF_STATUS[status] };
+      const hasFailed = version !== undefined && failingVersionsOf(entry).includes(version);
+      return hasFailed ? { guarantee: signature?.guarantee, verdict: 'violated' } : [];
     });
-  return overallVerdict([verdict, ...verdicts]);
 }
 
-/** The score of a correct system within its fault model. All verdicts in a report come from it. */
-export function scoreOf(view: ReportView, name: string): Score {
+/** The summary of a correct system within its fault model. All verdicts on its claim in a report come from it. */
+export function summarizeSystem(view: ReportView, name: string): ClaimSummary {
   const row = correctRow(view, name);
-  const runs = scoreRuns(view.groups.correct.filter(({ system }) => system === name));
-  const score = partialScore(runs, (row ?? view.measured).incomplete);
-  return {
-    ...score,
-    ...(row && { caveats: row.caveats }),
-    verdict: withOpenFailures(view, name, (row ?? score).verdict),
-    guarantees: score.guarantees.map((one) => ({
-      ...one,
-      verdict: withOpenFailures(view, name, one.verdict, one.name),
-    })),
-  };
+  const claim = view.factsOf(name)?.claim;
+  const runs = view.groups.correct.filter(({ system }) => system === name);
+  const score = partialScore(scoreRuns(runs), (row ?? view.measured).incomplete);
+  const judge = (): Judgement =>
+    claim === undefined || runs.length === 0 ? withoutClaim(score) : judgeScore(claim, score, { isNarrowed: true });
+  return summarizeClaim(claim ?? { guarantees: [], tradeoffs: [] }, score, row ?? judge(), caseVerdictsOf(view, name));
 }
 
 export function isViolated({ claimResult }: RunResult): boolean {

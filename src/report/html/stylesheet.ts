@@ -174,8 +174,8 @@ th.wide { min-width: 15rem; max-width: 24rem; }
 .verdict { font-weight: 600; white-space: nowrap; }
 .verdict.holds { color: var(--good); }
 .verdict.violated { color: var(--bad); }
-.verdict.unknown { color: var(--info); }
-.verdict.vacuous { color: var(--quiet); }
+.verdict.unknown, .verdict.partly-tested { color: var(--info); }
+.verdict.vacuous, .other-code .verdict.holds { color: var(--quiet); }
 .strength { font-size: .78rem; line-height: 1.4; color: var(--quiet); }
 .operations { font-size: .85rem; }
 .operations th, .operations td { padding-right: .8rem; }

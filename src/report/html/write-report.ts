@@ -1,6 +1,8 @@
-import { type Dirent, readdirSync, readFileSync } from 'node:fs';
+import { type Dirent, existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
+import type { ClaimSummary } from '../../checkers/core/claims/summary.ts';
+import { withoutPrice } from '../../definition/systems/designs.ts';
 import type { RunResult } from '../../search/plans/run-result.ts';
 import { attempt } from '../../support/attempt.ts';
 import { isOwnFile, refuseForeignFile, writeOwnFile } from '../../support/own-files.ts';
@@ -13,13 +15,14 @@ import { casePage, historyPage } from './page-html.ts';
 import { casePageName, historyPageName, systemPageName } from './page-names.ts';
 import {
   type CaseLink,
-  type FailureCase,
+  type CheckedHistory,
   correctRow,
+  type FailureCase,
   groupRuns,
   isPrice,
-  type CheckedHistory,
   type Measured,
   type ReportView,
+  summarizeSystem,
   type SystemFacts,
 } from './report-view.ts';
 
@@ -57,7 +60,14 @@ export async function writePages(
   );
   const linked = new Set([INDEX, ...cases.map(({ page }) => page), ...[...names].map(systemPageName)]);
   const otherPages = pagesBelow(directory, MAX_DEPTH).filter((path) => !linked.has(path));
-  const pages = renderPages(systems, results, cases, { ...measured, otherPages }, (file) =>
+  const isLost = ({ result, failure, page }: CaseLink): boolean =>
+    isPrice(result) && failure === undefined && !existsSync(join(directory, page));
+  const links = cases.filter((link) => !isLost(link));
+  // A system with an open failure has no price, whatever an earlier command took for one.
+  const { prices } = viewOf(systems, results, links, measured);
+  for (const { page } of links.filter((link) => isPrice(link.result) && !prices.includes(link)))
+    if (isOwnFile(join(directory, page), 'page')) rmSync(join(directory, page));
+  const pages = renderPages(systems, results, links, { ...measured, otherPages }, (file) =>
     attempt(() => readFileSync(join(directory, file), 'utf8')),
   );
   for (const { file } of pages) refuseForeignFile(join(directory, file), 'page');
@@ -110,7 +120,7 @@ export function writeCasePage(besideFile: string, failure: FailureCase, system: 
  * @throws the file system's error if the report cannot be written
  */
 export function writeReportPage(directory: string, failure: FailureCase, system: SystemFacts, suffix = ''): string {
-  const file = join(directory, casePageName(failure.result).replace(/\.html$/, `${suffix}.html`));
+  const file = join(directory, casePageName(failure.result, suffix));
   writeOwnFile(file, 'page', casePage(failure, system, { isAlone: true }));
   return file;
 }
@@ -150,6 +160,29 @@ export function renderPages(
   measured: Measured,
   read: (file: string) => string | undefined,
 ): readonly Page[] {
+  const view = viewOf(systems, results, links, measured);
+  const loaded = (name: string): SystemFacts | undefined => systems.find((system) => system.name === name);
+  const isCurrent = (name: string): boolean =>
+    read(systemPageName(name))?.includes(`"${systemPageStamp(view, name)}"`) === true;
+  const renewed = view.names.filter((name) => loaded(name) !== undefined || !isCurrent(name));
+  return [
+    ...[...view.cases, ...view.prices].flatMap(({ failure, page }) =>
+      failure ? { file: page, html: casePage(failure, loaded(failure.result.system)) } : [],
+    ),
+    ...renewed.map((name) => ({
+      file: systemPageName(name),
+      html: systemPage(view, name, loaded(name) !== undefined),
+    })),
+    { file: INDEX, html: indexPage(view) },
+  ];
+}
+
+function viewOf(
+  systems: readonly SystemFacts[],
+  results: readonly RunResult[],
+  links: readonly CaseLink[],
+  measured: Measured,
+): ReportView {
   const known = [...(measured.rows ?? []).map(({ system }) => system), ...systems.map(({ name }) => name)];
   const sorted = sortResults(
     results.filter((result) => !isPrice(result)),
@@ -164,6 +197,7 @@ export function renderPages(
   );
   const everyResult = [...sorted, ...cases.map(({ result }) => result)];
   const withErrors = (measured.rows ?? []).filter(({ errors }) => errors !== undefined);
+  const summaries = new Map<string, ClaimSummary>();
   const view: ReportView = {
     results: sorted,
     groups: groupRuns(sorted),
@@ -171,24 +205,15 @@ export function renderPages(
     prices,
     measured,
     names: [...new Set([...everyResult, ...withErrors].map(({ system }) => system))],
-    factsOf: (name) => systems.find((system) => system.name === name),
+    factsOf: (name) =>
+      systems.find((system) => system.name === name) ??
+      (correctRow(view, name) ?? measured.rows?.find(({ system }) => system === name))?.facts,
+    summaryOf: (name) => summaries.get(name) ?? summaries.set(name, summarizeSystem(view, name)).get(name)!,
   };
-  const isLoaded = (name: string): boolean => view.factsOf(name) !== undefined;
-  const isCurrent = (name: string): boolean =>
-    read(systemPageName(name))?.includes(`"${systemPageStamp(view, name)}"`) === true;
-  const renewed = view.names.filter((name) => isLoaded(name) || !isCurrent(name));
-  const factsOf = (name: string): SystemFacts | undefined =>
-    view.factsOf(name) ?? (correctRow(view, name) ?? view.measured.rows?.find(({ system }) => system === name))?.facts;
-  return [
-    ...[...cases, ...prices].flatMap(({ failure, page }) =>
-      failure ? { file: page, html: casePage(failure, view.factsOf(failure.result.system)) } : [],
-    ),
-    ...renewed.map((name) => ({
-      file: systemPageName(name),
-      html: systemPage({ ...view, factsOf }, name, isLoaded(name)),
-    })),
-    { file: INDEX, html: indexPage({ ...view, factsOf }) },
-  ];
+  return {
+    ...view,
+    prices: prices.filter(({ result }) => !view.summaryOf(withoutPrice(result.system)).hasOpenFailure),
+  };
 }
 
 /** Assigns a page to each case. If names collide, as with a shrunk case, later cases get a number. */

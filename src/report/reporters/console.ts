@@ -1,7 +1,6 @@
 import { dirname, join } from 'node:path';
 import { describeWeaknesses } from '../../checkers/availability/outcome-counts.ts';
-import { checkChoice } from '../../checkers/core/claims/choice.ts';
-import { choiceName } from '../../checkers/core/claims/judge.ts';
+import { describeCoverage } from '../../checkers/core/claims/summary.ts';
 import { describeLimits } from '../../definition/systems/claim.ts';
 import { shownKind } from '../../checkers/core/implicit-guarantees.ts';
 import type { System } from '../../definition/systems/system.ts';
@@ -43,8 +42,8 @@ export function reportOnConsole(
 ): string {
   const { systems, failures, canary, report, prices = [] } = summary;
   const scorecards = systems.map((system) => {
-    const definition = known.find(({ name }) => name === system.system);
-    const heading = [headingOf(system, summary) + describeChoice(system, definition), ...describeDepth(system)];
+    const definition = known.find(({ name }) => name === system.design.system);
+    const heading = [headingOf(system) + describeChoice(system, definition), ...describeDepth(system)];
     return formatScore(heading.join('\n'), system.score, definition);
   });
   // The notes of a system that has failed follow its failure.
@@ -98,8 +97,8 @@ function describeDepth({ depth, score: { runs } }: SystemScore): readonly string
 
 /** Advises once on the CP models that have leaders, but leave it to their clients to notice a lost entry. */
 function suggestAgreement(systems: readonly SystemScore[]): readonly string[] {
-  const names = systems.flatMap(({ system, cap, depth }) =>
-    cap === 'CP' && depth?.assertsAgreement === false ? [system] : [],
+  const names = systems.flatMap(({ system, score, depth }) =>
+    score.choice?.cap === 'CP' && depth?.assertsAgreement === false ? [system] : [],
   );
   if (names.length === 0) return [];
   return [
@@ -110,8 +109,8 @@ function suggestAgreement(systems: readonly SystemScore[]): readonly string[] {
 
 /** Advises once on the clusters of real code that tell the search nothing. */
 function suggestLines(systems: readonly SystemScore[]): readonly string[] {
-  const mayElect = ({ cap, score }: SystemScore): boolean =>
-    cap !== 'AP' && !score.guarantees.some(({ name }) => name === 'convergence');
+  const mayElect = ({ score }: SystemScore): boolean =>
+    score.choice?.cap !== 'AP' && !score.guarantees.some(({ name }) => name === 'convergence');
   if (!systems.some((one) => one.isSilentCluster && one.score.verdict === 'holds' && mayElect(one))) return [];
   return [
     'If these nodes elect a leader or replicate a log, make them print "capcheck:elected GROUP" and ' +
@@ -130,9 +129,8 @@ function describeLastRun({ lastRun, failures }: CampaignSummary): readonly strin
 }
 
 /** The name has the CAP choice only if the runs tested it. */
-function nameOf({ system, variant, cap, score }: SystemScore): string {
-  const isUntested = score.notTested?.includes(choiceName(cap)) === true;
-  return withCap(variant === null ? system : `${system}/${variant}`, isUntested ? undefined : cap);
+function nameOf({ system, variant, score: { choice } }: SystemScore): string {
+  return withCap(variant === null ? system : `${system}/${variant}`, choice?.isTested ? choice.cap : undefined);
 }
 
 function scopeOf({ seeds: { first, last }, outsideFaultModel, presets }: SystemScore): string {
@@ -141,22 +139,24 @@ function scopeOf({ seeds: { first, last }, outsideFaultModel, presets }: SystemS
   return `${first === last ? `seed ${first}` : `seeds ${first}..${last}`}, ${faults}`;
 }
 
-function headingOf(system: SystemScore, { incomplete }: CampaignSummary): string {
-  const { verdict, runs } = system.score;
-  const result = verdict === 'holds' && incomplete !== null ? 'incomplete' : paintVerdict(verdict);
-  return `${nameOf(system)}: ${result} (${count(runs, 'run')}, ${scopeOf(system)})${describeUntested(system)}`;
+function headingOf(system: SystemScore): string {
+  const { standing, runs } = system.score;
+  return `${nameOf(system)}: ${paintVerdict(standing)} (${count(runs, 'run')}, ${scopeOf(system)})${describeGaps(system)}`;
 }
 
-function describeUntested({ score: { verdict, notTested } }: SystemScore): string {
-  return notTested === undefined || verdict === 'violated' ? '' : `; not tested: ${notTested.join(', ')}`;
+/** What a verdict does not show: the parts of the claim that were not tested, and that the claim covers the design. */
+function describeGaps({ score, outsideClaim }: SystemScore): string {
+  const untested = score.notTested.length === 0 || score.verdict === 'violated' ? '' : `; ${describeCoverage(score)}`;
+  return untested + (outsideClaim === undefined ? '' : `; outside the claim: ${outsideClaim}`);
 }
 
 /** What the runs tested of the stated CAP choice, as the rest of the verdict line. */
 function describeChoice({ score }: SystemScore, system: System | undefined): string {
-  if (system?.claim.cap === undefined) return '';
+  const { choice } = score;
+  if (system === undefined || choice === undefined) return '';
   const { claim } = system;
-  const measures = checkChoice(claim, score).measures.filter(({ cap }) => cap === claim.cap);
-  const only = claim.capOnlyFor === undefined ? '' : ` for ${claim.capOnlyFor}`;
+  const measures = choice.measures.filter(({ cap }) => cap === choice.cap);
+  const only = choice.isNarrow ? ` for ${choice.scope}` : '';
   if (measures.every(({ requests }) => requests === 0)) return '';
   const bound = measures.flatMap(({ operations }) => operations);
   const weaknesses = describeWeaknesses(score.availabilityCost.outcomes ?? [], bound);
@@ -175,7 +175,7 @@ function summarize(system: SystemScore, { settings }: CampaignSummary): readonly
   const failed = own.reduce((sum, { failures }) => sum + failures.length, 0);
   const result =
     failed === 0
-      ? `${paintVerdict(score.verdict)} in ${count(score.runs, 'run')}`
+      ? `${paintVerdict(score.standing)} in ${count(score.runs, 'run')}`
       : `${partOf(failed, score.runs, 'run')} failed`;
   const problems = (['violated', 'unknown'] as const).flatMap((kind) =>
     score.guarantees
@@ -184,7 +184,7 @@ function summarize(system: SystemScore, { settings }: CampaignSummary): readonly
         ({ name, runs }) => `  ${name} ${paintVerdict(kind)}${runs[kind] > 0 ? ` in ${count(runs[kind], 'run')}` : ''}`,
       ),
   );
-  const heading = `${nameOf(system)}: ${result} (${scopeOf(system)})${describeUntested(system)}`;
+  const heading = `${nameOf(system)}: ${result} (${scopeOf(system)})${describeGaps(system)}`;
   return [heading, ...problems];
 }
 

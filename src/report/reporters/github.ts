@@ -71,8 +71,8 @@ function annotateDoubts({ setting, score }: SettingScore): readonly Annotation[]
   return [...doubts, ...skipped];
 }
 
-function describeCampaign({ verdict, planned, finished, failures }: CampaignSummary): string {
-  return `${verdict}: ${finished} of ${count(planned, 'run')} done, ${count(failures.length, 'kind')} of failure`;
+function describeCampaign({ standing, planned, finished, failures }: CampaignSummary): string {
+  return `${standing}: ${finished} of ${count(planned, 'run')} done, ${count(failures.length, 'kind')} of failure`;
 }
 
 function limit(annotations: readonly Annotation[]): readonly Annotation[] {

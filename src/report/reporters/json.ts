@@ -1,5 +1,7 @@
-import type { Score } from '../../checkers/core/claims/scorecard.ts';
+import type { Excuse, Score } from '../../checkers/core/claims/scorecard.ts';
+import type { GuaranteeSummary, Standing } from '../../checkers/core/claims/summary.ts';
 import type { VerdictKind } from '../../checkers/core/verdict.ts';
+import type { Design } from '../../definition/systems/system.ts';
 import type { GroupSignature } from '../../search/campaign/failure-groups.ts';
 import type { MarkCount } from '../../search/campaign/mark-counts.ts';
 import type {
@@ -9,6 +11,7 @@ import type {
   KeptGroup,
   ReportedError,
   StopReason,
+  SystemScore,
 } from '../../search/campaign/summary.ts';
 import type { RunResult } from '../../search/plans/run-result.ts';
 import type { SeedRange } from '../../search/plans/setting.ts';
@@ -34,15 +37,24 @@ export interface GroupEntry
 }
 
 /** The verdict on one test or system, over all of its runs. */
-export interface TestEntry extends Pick<RunDocument, 'verdict' | 'expected'> {
+export interface TestEntry extends Pick<RunDocument, 'verdict' | 'standing' | 'expected'> {
   readonly name: string;
+  readonly design: Design;
+  /** Why the system's claim does not cover the design; null if it does. */
+  readonly outsideClaim: string | null;
   /** The guarantees and the CAP choice that no run exercised. */
   readonly notTested: readonly string[];
+  /** Every guarantee of the claim, tested or not. */
+  readonly guarantees: readonly Pick<GuaranteeSummary, 'name' | 'verdict' | 'scope' | 'runs' | 'testedBy'>[];
+  /** What each limitation excused. */
+  readonly excuses: readonly Excuse[];
 }
 
 /** The output of `run --json` (histories/schema/result.schema.json). */
 export interface RunDocument {
   readonly verdict: VerdictKind;
+  /** The same, but `partly tested` instead of `holds` if a narrowed search left something untested. */
+  readonly standing: Standing;
   readonly codeVersion: string;
   readonly ended: StopReason;
   /** Whether the user ended it early. */
@@ -77,18 +89,14 @@ function composeDocument(summary: CampaignSummary): RunDocument {
   const { verdict, codeVersion, ended, planned, finished, settings, failures, broken, canary, report } = summary;
   return {
     verdict,
+    standing: summary.standing,
     codeVersion,
     ended,
     interrupted: ended === 'interrupted',
     incomplete: summary.incomplete,
     expected: summary.expected,
     unexpected: summary.unexpected,
-    tests: summary.systems.map(({ system, score, expected }) => ({
-      name: system,
-      verdict: score.verdict,
-      expected,
-      notTested: score.notTested ?? [],
-    })),
+    tests: summary.systems.map(composeTest),
     runs: { planned, finished },
     results: settings.map(({ setting, seeds, score, marks, failures: failing }) => {
       const { operations: _, ...what } = setting;
@@ -101,6 +109,26 @@ function composeDocument(summary: CampaignSummary): RunDocument {
     canary,
     report,
     lastRun: summary.lastRun,
+  };
+}
+
+function composeTest({ system, design, outsideClaim, score, expected }: SystemScore): TestEntry {
+  return {
+    name: system,
+    design,
+    outsideClaim: outsideClaim ?? null,
+    verdict: score.verdict,
+    standing: score.standing,
+    expected,
+    notTested: score.notTested,
+    guarantees: score.guarantees.map(({ name, verdict, scope, runs, testedBy }) => ({
+      name,
+      verdict,
+      scope,
+      runs,
+      testedBy,
+    })),
+    excuses: score.excuses ?? [],
   };
 }
 

@@ -1,4 +1,5 @@
 import type { GuaranteeScore } from '../../checkers/core/claims/scorecard.ts';
+import { describeCoverage } from '../../checkers/core/claims/summary.ts';
 import { shownKind } from '../../checkers/core/implicit-guarantees.ts';
 import type { PartResult } from '../../definition/systems/system.ts';
 import type {
@@ -100,11 +101,10 @@ function composeProblems({
     });
   for (const { system: name, score } of systems) {
     const text = notesOf(score).join('\n');
-    const untested = score.notTested && `not tested: ${score.notTested.join(', ')}`;
     if (score.verdict === 'vacuous' || (score.verdict === 'unknown' && !isShown))
       cases.push({ name, outcome: 'error', title: `the verdict is ${score.verdict}`, text });
-    else if (score.verdict === 'holds' && untested !== undefined)
-      cases.push({ name, outcome: 'skipped', title: untested });
+    else if (score.standing === 'partly tested')
+      cases.push({ name, outcome: 'skipped', title: `${score.standing}: ${describeCoverage(score)}` });
   }
   if (verdict === 'vacuous' && systems.length === 0)
     cases.push({ name: 'tests something', outcome: 'error', title: 'the verdict is vacuous' });

@@ -3,6 +3,8 @@ import type { Scenario } from '../../nemesis/scenario.generated.ts';
 import { drawPlan } from '../plans/draw-plan.ts';
 import type { Setting } from '../plans/setting.ts';
 
+export const LONG_PARTITION = 'long-partition';
+
 /**
  * The same runs under one long partition; none if the system doesn't claim to tolerate partitions. Random partitions are
  * short, and leave too few requests on a minority side to measure anything.
@@ -16,7 +18,7 @@ export function underLongPartition(system: System, setting: Setting): readonly S
   const target = isRegional ? 'region' : 'zone';
   const scenario: Scenario = {
     format: 'capcheck-scenario/1',
-    name: 'long-partition',
+    name: LONG_PARTITION,
     description: `One ${target} and its clients are cut off from the others for nine seconds.`,
     steps: [{ at: '0.9s', for: '9s', fault: 'partition', target }],
   };

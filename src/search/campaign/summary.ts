@@ -1,7 +1,7 @@
-import type { CapChoice } from '../../checkers/core/claims/history-claim.ts';
 import type { Score } from '../../checkers/core/claims/scorecard.ts';
+import type { ClaimSummary, Standing } from '../../checkers/core/claims/summary.ts';
 import type { ExpectedVerdict, VerdictKind } from '../../checkers/core/verdict.ts';
-import type { PartResult } from '../../definition/systems/system.ts';
+import type { Design, PartResult } from '../../definition/systems/system.ts';
 import { partOf } from '../../history/text/plain-text.ts';
 import type { FaultKind } from '../../nemesis/faults/catalogue.ts';
 import type { BrokenRun } from '../executors/run-batch.ts';
@@ -63,12 +63,14 @@ export interface SettingScore {
 
 /** The aggregated results of one system and variant, over all presets and scenarios. */
 export interface SystemScore extends Pick<RunResult, 'system' | 'variant' | 'outsideFaultModel'> {
-  readonly cap: CapChoice | undefined;
+  readonly design: Design;
+  /** Why the system's claim does not cover the design. A violation is then no bug. */
+  readonly outsideClaim: string | undefined;
   readonly expected: CampaignSummary['expected'];
   /** Names of presets or scenarios. */
   readonly presets: readonly string[];
   readonly seeds: SeedRange;
-  readonly score: Score;
+  readonly score: ClaimSummary;
   /** Undefined if no server reported an election. */
   readonly depth: Depth | undefined;
   /** Set if copies of a program exchanged messages, but none printed a line such as `capcheck:elected`. */
@@ -129,8 +131,10 @@ export interface StillFailing extends Pick<RunResult, 'system' | 'variant' | 'ou
 /** The summary of a campaign, for all output formats. */
 export interface CampaignSummary {
   readonly codeVersion: string;
-  /** Verdict on all runs except the canary's. */
+  /** Verdict on all runs except the canary's. It decides the exit code. */
   readonly verdict: VerdictKind;
+  /** The word for that verdict. */
+  readonly standing: Standing;
   readonly ended: StopReason;
   /** Why the runs do not prove that anything holds, such as an interruption or errors; null if they do. */
   readonly incomplete: string | null;

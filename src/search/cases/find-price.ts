@@ -1,6 +1,6 @@
 import { IN_PARTITION, timesPaid } from '../../checkers/core/claims/prices.ts';
 import type { Run } from '../../definition/run.ts';
-import { parseSystemName } from '../../definition/systems/designs.ts';
+import { designOf } from '../../definition/systems/designs.ts';
 import type { System } from '../../definition/systems/system.ts';
 import type { SeedResult } from '../executors/run-batch.ts';
 import { drawPlan } from '../plans/draw-plan.ts';
@@ -21,7 +21,7 @@ interface PricedRun {
  * @param results runs of the same system without a variant, within its fault model
  */
 export async function findPrice(priced: System, results: readonly SeedResult[]): Promise<PricedRun | undefined> {
-  const price = parseSystemName(priced.name).price!;
+  const price = designOf(priced).price!;
   // A partition and little else makes the clearest example.
   const noise = ({ faults }: SeedResult): number =>
     faults.includes('partition') ? faults.length : Number.MAX_SAFE_INTEGER;

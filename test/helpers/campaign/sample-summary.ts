@@ -1,9 +1,16 @@
-import { scoreRuns } from '../../../src/checkers/core/claims/scorecard.ts';
+import { withoutClaim } from '../../../src/checkers/core/claims/judge.ts';
+import { type Score, scoreRuns } from '../../../src/checkers/core/claims/scorecard.ts';
+import { type ClaimSummary, summarizeClaim } from '../../../src/checkers/core/claims/summary.ts';
 import { replayCommand } from '../../../src/report/reporters/text/reproduce.ts';
 import type { CampaignSummary, KeptGroup, SettingScore } from '../../../src/search/campaign/summary.ts';
 import { sampleSeedResult, SPANNER, SPLIT_BRAIN, violatedResult } from './sample-outcomes.ts';
 
 const HOLDING = [sampleSeedResult({ seed: 1 }), sampleSeedResult({ seed: 2 })];
+
+/** The summary of a score, for a CP claim with just the guarantees that it has checked. */
+export function sampleClaimSummary(score: Score): ClaimSummary {
+  return summarizeClaim({ cap: 'CP', guarantees: [], tradeoffs: [] }, score, withoutClaim(score));
+}
 
 /** A passing campaign. */
 export function sampleSummary(given: Partial<CampaignSummary> = {}): CampaignSummary {
@@ -12,6 +19,7 @@ export function sampleSummary(given: Partial<CampaignSummary> = {}): CampaignSum
   return {
     codeVersion: '1.0.0+code',
     verdict: 'holds',
+    standing: 'partly tested',
     incomplete: null,
     unexpected: [],
     ended: 'complete',
@@ -21,14 +29,15 @@ export function sampleSummary(given: Partial<CampaignSummary> = {}): CampaignSum
     systems: [
       {
         system: 'spanner',
-        cap: 'CP',
+        design: { system: 'spanner', settings: {} },
+        outsideClaim: undefined,
         expected: null,
         depth: undefined,
         variant: null,
         outsideFaultModel: null,
         presets: ['everything'],
         seeds,
-        score,
+        score: sampleClaimSummary(score),
       },
     ],
     failures: [],
@@ -78,6 +87,7 @@ export function failedSummary(): CampaignSummary {
   const request = { ...SPLIT_BRAIN, seed: 4 };
   return sampleSummary({
     verdict: 'violated',
+    standing: 'violated',
     ended: 'time-limit',
     planned: 10,
     finished: 5,
@@ -85,14 +95,15 @@ export function failedSummary(): CampaignSummary {
     systems: [
       {
         system: 'spanner',
-        cap: 'CP',
+        design: { system: 'spanner', settings: {} },
+        outsideClaim: undefined,
         expected: null,
         depth: undefined,
         variant: null,
         outsideFaultModel: null,
         presets: ['everything'],
         seeds: failed.seeds,
-        score,
+        score: sampleClaimSummary(score),
       },
     ],
     failures: [sampleGroup()],

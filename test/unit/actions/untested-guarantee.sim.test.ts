@@ -24,6 +24,6 @@ test('a default search does not pass if it never tested a guarantee', async () =
 
 test('a narrower search need not test every guarantee, and still names the exempt operations', async () => {
   const { code, out } = await run('--faults', 'dead-node');
-  expect(out).toMatch(/^design \(CP\): holds .*; exempt: read$/m);
+  expect(out).toMatch(/^design \(CP\): partly tested .*not tested: clean-deletes.*; exempt: read$/m);
   expect(code).toBe(0);
 });

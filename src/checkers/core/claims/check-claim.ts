@@ -38,6 +38,8 @@ export function checkClaim(
   );
   const notes = new Set(claim.guarantees.flatMap((guarantee) => guarantee.notes?.(history) ?? []));
   const caveats = [...(claim.caveats ?? []), ...notes, ...caveatsOf(history)];
+  const excuses = claim.guarantees.flatMap(({ choice }) => choice?.excusesIn?.(history) ?? []);
+  const excused = [...Map.groupBy(excuses, String)].map(([note, { length }]) => ({ note, requests: length }));
   return {
     verdict: verdictOnRun(guarantees),
     guarantees,
@@ -53,6 +55,7 @@ export function checkClaim(
     }),
     availabilityCost,
     ...(caveats.length > 0 && { caveats }),
+    ...(excused.length > 0 && { excused }),
   };
 }
 

@@ -1,12 +1,14 @@
 import { isExempt } from '../../../history/declarations.ts';
 import { countOf, listText } from '../../../history/text/plain-text.ts';
 import { whyDegraded } from '../../availability/degradation.ts';
-import { whyNeverAlone } from '../../availability/outcome-counts.ts';
+import { type OutcomeCount, whyNeverAlone } from '../../availability/outcome-counts.ts';
 import type { ChoiceTest } from '../guarantee.ts';
 import type { VerdictKind } from '../verdict.ts';
 import { BASES, whyUnchecked } from './cap-guarantees.ts';
 import { declarationsFor, type HistoryClaim } from './history-claim.ts';
 import type { GuaranteeScore, Score } from './scorecard.ts';
+
+export const ALL_REQUESTS = 'all requests';
 
 /** The result of one guarantee that tests a CAP choice. */
 export interface ChoiceMeasure {
@@ -16,6 +18,8 @@ export interface ChoiceMeasure {
   readonly guarantee: string;
   /** The names of the operations that the guarantee covers. */
   readonly operations: readonly string[];
+  /** The same in words, such as `all requests`. */
+  readonly scope: string;
   /** The number of requests that put the choice to the test. */
   readonly requests: number;
   /** The number of further requests that failed the test without violating the guarantee. */
@@ -37,20 +41,20 @@ export interface ChoiceResult {
 }
 
 export function checkChoice(claim: HistoryClaim, score: Score): ChoiceResult {
-  const declarations = Object.entries(declarationsFor(claim));
+  const declarations = Object.entries(declarationsFor(claim)).filter(([, { access }]) => access !== 'local');
   const measures = claim.guarantees
     .flatMap(({ name, choice }): readonly ChoiceMeasure[] => {
       const result = score.guarantees.find((guarantee) => guarantee.name === name);
       if (choice === undefined || result === undefined) return [];
       const requests = result.exercised[choice.counter] ?? 0;
-      const operations = declarations
-        .filter(([f, declared]) => declared.access !== 'local' && choice.covers(declared, f))
-        .map(([f]) => f);
+      const operations = declarations.filter(([f, declared]) => choice.covers(declared, f)).map(([f]) => f);
+      const covered = operations.length === declarations.length ? ALL_REQUESTS : listText(operations);
+      const scope = (choice.cap === claim.cap ? claim.capOnlyFor : undefined) ?? covered;
       const tolerated = (choice.tolerated ?? []).reduce((sum, counter) => sum + (result.exercised[counter] ?? 0), 0);
       const but =
         tolerated > 0 && result.verdict === 'holds' ? ` (${countOf(tolerated, 'more was', 'more were')} not)` : '';
       const text = `${countOf(requests, 'request')} ${choice.situation}: ${describeOutcome(choice, result, requests)}${but}`;
-      return [{ cap: choice.cap, guarantee: name, operations, requests, tolerated, text }];
+      return [{ cap: choice.cap, guarantee: name, operations, scope, requests, tolerated, text }];
     })
     .toSorted((a, b) => Number(b.cap === claim.cap) - Number(a.cap === claim.cap));
   const doubt = findDoubt(claim, score, measures);
@@ -89,16 +93,29 @@ function whyUnconvincing(claim: HistoryClaim, score: Score, measures: readonly C
   if (gap !== undefined) return `the claim is ${cap}, but ${gap}`;
   if (measures.some(({ requests, tolerated }) => requests === 0 && tolerated > 0))
     return `a majority never served during a fault, but too few of its failures counted to show an outage. Run --faults dead-node, and check the claim's limitations`;
-  const { outcomes } = score.availabilityCost;
-  const anyServer = Object.entries(declarationsFor(claim)).flatMap(([f, one]) =>
-    one.requires === 'any-server' ? f : [],
+  const alone = outcomesAlone(claim, score);
+  // As for CP, requests that were never served count against the choice. Having none only leaves it untested.
+  return alone?.length
+    ? whyNeverAlone(
+        alone,
+        alone.map(({ f }) => f),
+      )
+    : undefined;
+}
+
+/** How the requests of an AP choice fared on a minority side. Undefined for CP, and if the runs don't record it. */
+function outcomesAlone(claim: HistoryClaim, { availabilityCost }: Score): readonly OutcomeCount[] | undefined {
+  if (claim.cap !== 'AP') return undefined;
+  const declarations = declarationsFor(claim);
+  return availabilityCost.outcomes?.filter(
+    ({ f, situation, count }) => situation === 'minority' && count > 0 && declarations[f]?.requires === 'any-server',
   );
-  return cap === 'AP' && outcomes !== undefined ? whyNeverAlone(outcomes, anyServer) : undefined;
 }
 
 function whyUntested(claim: HistoryClaim, score: Score, measures: readonly ChoiceMeasure[]): string | undefined {
   const { cap, guarantees } = claim;
   if (cap === undefined) return undefined;
+  if (outcomesAlone(claim, score)?.length === 0) return whyNeverAlone([], []);
   const holds = (name: string): boolean => score.guarantees.some((one) => one.name === name && one.verdict === 'holds');
   for (const { name, choice } of guarantees) {
     if (choice?.cap !== cap) continue;

@@ -173,6 +173,13 @@ export function describeNeverFailed(calls: readonly CallCount[] = []): readonly 
   return [`${never.length} of ${countOf(calls.length, 'distinct call')} never failed: ${shown.join(', ')}${rest}`];
 }
 
+/** The unanswered requests that one limitation excused. */
+export interface Excused {
+  /** The caveat that names the limitation. */
+  readonly note: string;
+  readonly requests: number;
+}
+
 /** The verdicts and measurements of one run. */
 export interface ClaimResult {
   /** One run need not exercise every guarantee, so this can be `holds` although some are `vacuous`. */
@@ -182,6 +189,7 @@ export interface ClaimResult {
   readonly availabilityCost: AvailabilityCost;
   /** Warnings for the user about what the run could not test and about processes that exited. */
   readonly caveats?: readonly string[];
+  readonly excused?: readonly Excused[];
   readonly skippedFaults?: readonly SkippedFault[];
   /** For a variant: the members of its overrides that were never called, such as `Replica.merge`. */
   readonly uncalledOverrides?: readonly string[];

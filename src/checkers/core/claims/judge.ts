@@ -1,7 +1,7 @@
-// Turns the results of a search into its verdict. Every output shows what this file decides.
+// Turns the results of a search into its verdict. Outputs get it through `summarizeClaim`.
 import { listText } from '../../../history/text/plain-text.ts';
 import { combinedVerdict, type GuaranteeOutcome, type VerdictKind } from '../verdict.ts';
-import { checkChoice } from './choice.ts';
+import { checkChoice, type ChoiceMeasure } from './choice.ts';
 import type { HistoryClaim } from './history-claim.ts';
 import type { Score } from './scorecard.ts';
 
@@ -31,12 +31,30 @@ export function choiceName(cap: HistoryClaim['cap']): string {
   return `the ${cap} choice`;
 }
 
+/** What a claim makes of a score. Plain data. */
+export interface Judgement {
+  readonly verdict: VerdictKind;
+  /** The CAP choice and the guarantees that no run exercised. */
+  readonly notTested: readonly string[];
+  readonly caveats: readonly string[];
+  /** The verdict on the CAP choice. */
+  readonly choice: VerdictKind;
+  readonly measures: readonly ChoiceMeasure[];
+}
+
+/** All that a score shows if its claim is not at hand. */
+export function withoutClaim({ verdict, caveats = [] }: Score): Judgement {
+  return { verdict, notTested: [], caveats, choice: verdict === 'holds' ? 'unknown' : verdict, measures: [] };
+}
+
 /** Gives a score its final verdict, and lists what it leaves untested of the claim. */
-export function judgeScore(claim: HistoryClaim, score: Score, { isNarrowed, named }: SearchScope): Score {
+export function judgeScore(claim: HistoryClaim, score: Score, { isNarrowed, named }: SearchScope): Judgement {
   const untested = score.guarantees.flatMap(({ name, verdict }) => (verdict === 'vacuous' ? name : []));
-  const leftOut = claim.guarantees.flatMap(({ name, isImplicit }) =>
-    named === undefined || isImplicit === true || named.includes(name) ? [] : name,
-  );
+  const leftOut = claim.guarantees
+    .filter(({ name, isImplicit }) => isImplicit !== true && score.guarantees.every((one) => one.name !== name))
+    // A guarantee about an optional feature is missing if no run used that feature.
+    .filter(({ name, appliesTo }) => appliesTo === undefined || named?.includes(name) === false)
+    .map(({ name }) => name);
   const choice = checkChoice(claim, score);
   const notTested = [...(choice.lacksSituations ? [choiceName(claim.cap)] : []), ...untested, ...leftOut];
 
@@ -52,10 +70,6 @@ export function judgeScore(claim: HistoryClaim, score: Score, { isNarrowed, name
     notes.push(
       `no run tested ${listText(untested)}. Give the runs what is missing, or name the guarantees that you want with --guarantee`,
     );
-  return {
-    ...score,
-    verdict,
-    ...(notTested.length > 0 && { notTested }),
-    ...(notes.length > 0 && { caveats: [...notes, ...(score.caveats ?? [])] }),
-  };
+  const caveats = [...notes, ...(score.caveats ?? [])];
+  return { verdict, notTested, caveats, choice: choice.verdict, measures: choice.measures };
 }

@@ -1,7 +1,4 @@
 import type { Guarantee } from '../guarantee.ts';
-import { combinedVerdict, type VerdictKind } from '../verdict.ts';
-import type { HistoryClaim } from './history-claim.ts';
-import type { Score } from './scorecard.ts';
 
 /** A well-known property that a guarantee can declare it checks. */
 export interface Property {
@@ -41,29 +38,7 @@ export function propertyOf(guarantee: Guarantee | undefined): Property | undefin
   return PROPERTIES.find(({ name }) => name === (checked === 'converged-values' ? 'convergence' : checked));
 }
 
-/** Whether a system has a property that it claims. */
-export interface PropertyResult {
-  /** What the matching guarantees apply to, such as `charges, refunds`. */
-  readonly of: string;
-  /** `holds` only if every matching guarantee holds. Undefined if none was checked. */
-  readonly verdict: VerdictKind | undefined;
-}
-
-/** The guarantees of a claim that are instances of a property. */
-function instancesOf({ name }: Property, claim: Pick<HistoryClaim, 'guarantees'> | undefined): readonly Guarantee[] {
-  return claim?.guarantees.filter((guarantee) => propertyOf(guarantee)?.name === name) ?? [];
-}
-
-/** Undefined if the claim has no instance of the property. */
-export function checkProperty(
-  property: Property,
-  claim: Pick<HistoryClaim, 'guarantees'>,
-  score: Score,
-): PropertyResult | undefined {
-  const instances = instancesOf(property, claim);
-  if (instances.length === 0) return undefined;
-  const of = [...new Set(instances.map((instance) => instance.property!.of))].join(', ');
-  const verdicts = instances.map(({ name }) => score.guarantees.find((scored) => scored.name === name)?.verdict);
-  if (verdicts.every((verdict) => verdict === undefined)) return { of, verdict: undefined };
-  return { of, verdict: combinedVerdict(verdicts.map((verdict = 'vacuous') => ({ verdict }))) };
+/** What some guarantees of one property apply to, such as `charges, refunds`. */
+export function subjectOf(instances: readonly Guarantee[]): string {
+  return [...new Set(instances.map(({ property }) => property!.of))].join(', ');
 }

@@ -15,6 +15,7 @@ import {
   type ClaimResult,
   describeUncalled,
   type ErrorCount,
+  type Excused,
   type FaultEffect,
   type GuaranteeResult,
   mergeCalls,
@@ -29,6 +30,8 @@ import { parseUsageNote, withHostsOf } from './usage-notes.ts';
 export interface ScoredRun {
   readonly seed: number;
   readonly claimResult: ClaimResult;
+  readonly preset?: string;
+  readonly scenario?: { readonly name: string };
   /** The kinds of faults in the run's plan. */
   readonly faults?: readonly string[];
   /** The command that replays the run. It is printed below any caveat that cites the run's seed. */
@@ -42,11 +45,18 @@ export interface GuaranteeScore extends Omit<GuaranteeResult, 'verdict'> {
   readonly runs: Readonly<Record<VerdictKind, number>>;
   /** Totals over all runs. */
   readonly exercised: Exercised;
+  /** The presets and scenarios of the runs that tested it, sorted. */
+  readonly testedBy: readonly string[];
   readonly firstFailingSeed: number | undefined;
   /** The anomalies of the first failing run. */
   readonly anomalies: readonly Anomaly[];
   /** Why the first `unknown` run was undecided. If all runs are vacuous, why the first run was vacuous. */
   readonly reason: string | undefined;
+}
+
+/** What a limitation excused in some runs. `seed` and `reproduce` are those of an example. */
+export interface Excuse extends Excused, Pick<ScoredRun, 'seed' | 'reproduce'> {
+  readonly runs: number;
 }
 
 /** The combined results of many runs of one system. */
@@ -57,8 +67,8 @@ export interface Score extends Pick<ClaimResult, 'calls' | 'faultEffects' | 'cli
   readonly tradeoffs: readonly TradeoffMeasure[];
   /** Totals over all runs; for `serveAgainMicros`, the maximum. */
   readonly availabilityCost: AvailabilityCost;
-  /** The guarantees and the CAP choice that no run exercised. Set by `judgeScore`. */
-  readonly notTested?: readonly string[];
+  /** What each limitation excused. The caveats say it in words. */
+  readonly excuses?: readonly Excuse[];
   /** The distinct caveats of all runs. A caveat that applies to only some runs says which ones. */
   readonly caveats?: readonly string[];
   /** The requested kinds of faults that occurred in none of the runs. */
@@ -99,6 +109,8 @@ interface CheckedSeed {
 interface CaveatCount extends Pick<ScoredRun, 'seed' | 'reproduce'> {
   readonly text: string;
   readonly runs: number;
+  /** The requests that it excused, if it names a limitation. */
+  readonly requests: number;
 }
 
 /** Combines results one at a time. It stores only sums and the first run of each verdict. */
@@ -116,10 +128,12 @@ export class ScoreTally {
   #runs = 0;
   #availabilityCost: AvailabilityCost = NO_COST;
 
-  add({ seed, claimResult, faults = [], reproduce }: ScoredRun): void {
+  add({ seed, claimResult, preset, scenario, faults = [], reproduce }: ScoredRun): void {
     this.#runs++;
     for (const { verdict, ...guarantee } of claimResult.guarantees) {
-      this.#guarantees.getOrInsertComputed(guarantee.name, () => new GuaranteeTally(guarantee)).add({ seed, verdict });
+      this.#guarantees
+        .getOrInsertComputed(guarantee.name, () => new GuaranteeTally(guarantee))
+        .add({ seed, verdict }, scenario?.name ?? preset);
     }
     for (const measure of claimResult.tradeoffs) this.#addTradeoff(measure);
     // Group by the first line only. The rest quotes a log, which differs between runs.
@@ -131,7 +145,13 @@ export class ScoreTally {
       const known = this.#caveats.get(key);
       const first = known !== undefined && known.seed <= seed ? known : { text: texts[0]!, seed, reproduce };
       const text = [...texts, known?.text ?? first.text].reduce(withHostsOf, first.text);
-      this.#caveats.set(key, { ...first, text, runs: (known?.runs ?? 0) + 1 });
+      const { requests = 0 } = claimResult.excused?.find(({ note }) => note === texts[0]) ?? {};
+      this.#caveats.set(key, {
+        ...first,
+        text,
+        runs: (known?.runs ?? 0) + 1,
+        requests: (known?.requests ?? 0) + requests,
+      });
     }
     const { skippedFaults = [], uncalledOverrides = [] } = claimResult;
     this.#uncalled = uncalledOverrides.filter((name) => this.#uncalled?.includes(name) ?? true);
@@ -151,9 +171,13 @@ export class ScoreTally {
 
   score(): Score {
     const guarantees = [...this.#guarantees.values()].map((tally) => tally.score());
-    const caveats = [...this.#caveats.values()].map(({ text, runs, seed, reproduce }) => {
-      if (runs === this.#runs) return text;
-      const counted = `${text} (${runs} of ${this.#runs} runs, first with seed ${seed})`;
+    const excuses = [...this.#caveats.values()]
+      .filter(({ requests }) => requests > 0)
+      .map(({ text, ...counts }) => ({ note: text, ...counts }));
+    const caveats = [...this.#caveats.values()].map(({ text, runs, requests, seed, reproduce }) => {
+      if (runs === this.#runs && requests === 0) return text;
+      const excused = requests === 0 ? '' : `excused ${countOf(requests, 'request')} in `;
+      const counted = `${text} (${excused}${runs} of ${this.#runs} ${this.#runs === 1 ? 'run' : 'runs'}, first with seed ${seed})`;
       return reproduce === undefined ? counted : `${counted}\n    that run: ${reproduce}`;
     });
     if (this.#uncalled?.length) caveats.push(describeUncalled(this.#uncalled));
@@ -165,6 +189,7 @@ export class ScoreTally {
       tradeoffs: [...this.#tradeoffs.values()],
       availabilityCost: this.#availabilityCost,
       ...(caveats.length > 0 && { caveats }),
+      ...(excuses.length > 0 && { excuses }),
       ...(skippedFaults.length > 0 && { skippedFaults }),
       ...(this.#calls.length > 0 && { calls: this.#calls }),
       ...(this.#effects.size > 0 && { faultEffects: [...this.#effects.values()] }),
@@ -189,6 +214,7 @@ class GuaranteeTally {
   readonly #guarantee: Omit<GuaranteeResult, 'verdict'>;
   readonly #runs: Record<VerdictKind, number> = { holds: 0, violated: 0, unknown: 0, vacuous: 0 };
   readonly #first = new Map<VerdictKind, CheckedSeed>();
+  readonly #testedBy = new Set<string>();
   #exercised: Exercised = {};
   readonly #reads = new Map<string, true | string>();
 
@@ -196,8 +222,9 @@ class GuaranteeTally {
     this.#guarantee = guarantee;
   }
 
-  add(run: CheckedSeed): void {
+  add(run: CheckedSeed, faults: string | undefined): void {
     const kind = run.verdict.verdict;
+    if (faults !== undefined && (kind === 'holds' || kind === 'violated')) this.#testedBy.add(faults);
     this.#runs[kind]++;
     if (!this.#first.has(kind)) this.#first.set(kind, run);
     this.#exercised = addCounts([this.#exercised, run.verdict.exercised]);
@@ -218,6 +245,7 @@ class GuaranteeTally {
       verdict,
       runs: { ...this.#runs },
       exercised: this.#exercised,
+      testedBy: [...this.#testedBy].sort(),
       firstFailingSeed: verdict === 'violated' ? first?.seed : undefined,
       anomalies: first?.verdict.verdict === 'violated' ? first.verdict.anomalies : [],
       reason: absent ?? (undecided !== undefined && 'reason' in undecided ? undecided.reason : undefined),
@@ -263,6 +291,7 @@ function addCosts(a: AvailabilityCost, b: AvailabilityCost): AvailabilityCost {
 /** The words that follow the verdict on a guarantee, as in `in 8 of 10 runs, vacuous in 2`. */
 export function describeRuns({ runs, verdict }: GuaranteeScore): string {
   if (runs[verdict] === 0 && runs.holds > 0) return `although it held in ${countOf(runs.holds, 'run')}`;
+  if (runs[verdict] === 0) return verdict === 'vacuous' ? 'in 0 runs' : 'in a saved case';
   const kinds = KINDS.filter((kind) => runs[kind] > 0);
   const total = kinds.reduce((sum, kind) => sum + runs[kind], 0);
   const share = runs[verdict] === total ? '' : `${countText(runs[verdict])} of `;

@@ -1,10 +1,10 @@
 import type { VNode } from 'preact';
 import { type ClaimResult, describeSkipped } from '../../../checkers/core/claims/claim-result.ts';
-import { choiceName, judgeScore } from '../../../checkers/core/claims/judge.ts';
-import { type Score, scoreRuns } from '../../../checkers/core/claims/scorecard.ts';
+import { choiceName } from '../../../checkers/core/claims/judge.ts';
+import { type ClaimSummary, summarizeRuns } from '../../../checkers/core/claims/summary.ts';
 import { shownKind } from '../../../checkers/core/implicit-guarantees.ts';
 import { combinedVerdict } from '../../../checkers/core/verdict.ts';
-import { parseSystemName } from '../../../definition/systems/designs.ts';
+import { withoutPrice } from '../../../definition/systems/designs.ts';
 import { sourceLabel } from '../../../history/text/part.ts';
 import { asSentence, countOf, durationText, listText, printable, words } from '../../../history/text/plain-text.ts';
 import type { RunResult } from '../../../search/plans/run-result.ts';
@@ -40,7 +40,7 @@ export function CaseHeader({ view, failure, isAlone }: CaseHeaderProps): VNode {
     <header class={headline.length > LONG_HEADLINE ? 'headline long' : 'headline'}>
       {!isAlone && <Breadcrumb result={result} />}
       <p class="overline">
-        {parseSystemName(result.system).design}
+        {withoutPrice(result.system)}
         {result.variant !== null && <> · {result.variant}</>}
         {witness !== undefined && (
           <> · {isPrice(result) ? priceTitle(system) : `${words(witness.guarantee)} violated`}</>
@@ -67,13 +67,13 @@ export function CaseSummary({ view, failure }: Omit<CaseHeaderProps, 'isAlone'>)
   const { witness, system } = view;
   const { result } = failure;
   const standing = standingOf(result, system, view.faults.length > 0);
-  const name = parseSystemName(result.system).design;
+  const name = withoutPrice(result.system);
   return (
     <>
       <div class="opening">
         <div>
           {!isPrice(result) && <Conclusion view={view} />}
-          {(witness !== undefined || (judgedRun(view) ?? result.claimResult).verdict === 'holds') && (
+          {(witness !== undefined || (judgedRun(view)?.standing ?? result.claimResult.verdict) === 'holds') && (
             <p class={`standing ${standing.kind}`}>
               <strong>{standing.title}.</strong> {standing.text}
             </p>
@@ -120,8 +120,7 @@ export function CaseSummary({ view, failure }: Omit<CaseHeaderProps, 'isAlone'>)
 export function Breadcrumb({ result: { system, seed } }: { readonly result: RunResult }): VNode {
   return (
     <nav aria-label="Breadcrumb">
-      <a href="index.html">Report</a> / <a href={systemPageName(system)}>{parseSystemName(system).design}</a> / seed{' '}
-      {seed}
+      <a href="index.html">Report</a> / <a href={systemPageName(system)}>{withoutPrice(system)}</a> / seed {seed}
     </nav>
   );
 }
@@ -253,9 +252,9 @@ export function HistorySummary({ checked, view }: HeaderProps): VNode {
 }
 
 /** The verdict that `replay` gives a run without a violation. It includes the CAP choice. */
-function judgedRun({ failure, system, witness }: CaseView): Score | undefined {
+function judgedRun({ failure, system, witness }: CaseView): ClaimSummary | undefined {
   if (failure === undefined || system === undefined || witness !== undefined) return undefined;
-  return judgeScore(system.claim, scoreRuns([failure.result]), { isNarrowed: true });
+  return summarizeRuns(system.claim, [failure.result]);
 }
 
 /** The violation or, without one, the guarantees that hold and those that are undecided. */
@@ -278,7 +277,7 @@ export function headlineOf(view: CaseView): string {
   const { verdict, notTested = [] } = judgedRun(view) ?? {};
   const choice = choiceName(view.system?.claim.cap);
   if (verdict === 'unknown') return `No violation in ${operations}, but they leave ${choice} undecided.`;
-  if (verdict === 'vacuous' || notTested.includes(choice))
+  if (verdict === 'vacuous' || notTested.length > 0)
     return `No violation in ${operations}, but they do not test ${listText(notTested.map(words)) || choice}.`;
   if (holding.length <= MAX_NAMED)
     return `No violation in ${operations}: ${listText(holding)} ${holding.length === 1 ? 'holds' : 'hold'}.`;

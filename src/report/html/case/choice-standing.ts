@@ -1,6 +1,6 @@
 // An anomaly that follows from a choice is no bug: it is the price of a CAP choice, or of a setting that the user made.
 import { REFUSAL_PRICE } from '../../../checkers/core/claims/prices.ts';
-import { parseSystemName } from '../../../definition/systems/designs.ts';
+import { parseDesign, withoutPrice } from '../../../definition/systems/designs.ts';
 import { listText } from '../../../history/text/plain-text.ts';
 import type { RunResult } from '../../../search/plans/run-result.ts';
 import type { SystemFacts } from '../report-view.ts';
@@ -14,10 +14,15 @@ export function standingOfChoice(
   result: RunResult,
   system: SystemFacts | undefined,
 ): { readonly title: string; readonly text: string } | undefined {
-  const { base, settings, design, price } = parseSystemName(result.system);
-  const title = `Not a bug, but ${priceTitle(system)}`;
+  const { system: base, settings, price } = parseDesign(result.system);
+  const design = withoutPrice(result.system);
+  // One run, checked for its price alone, can't show that the system gets anything in return.
+  const title = `Allowed as ${priceTitle(system)}`;
   if (price === REFUSAL_PRICE.name)
-    return { title, text: `${design} stays consistent by not serving a client that cannot reach a quorum.` };
+    return {
+      title,
+      text: `The claim of ${design} lets it refuse a client that cannot reach a quorum. This page does not check its consistency.`,
+    };
   const tradeoff = system?.claim.tradeoffs.find(({ name }) => name === price);
   if (tradeoff?.givesUp !== undefined)
     return {

@@ -70,7 +70,7 @@ export function CostSection({ costs }: { readonly costs: readonly SystemCost[] }
         </p>
       )}
       <CapChart costs={costs} />
-      <ScrollTable caption="Client requests in runs with faults, without injected bugs" class="cost stacked">
+      <ScrollTable caption="Client requests in all runs without injected bugs" class="cost stacked">
         <TableHead titles={['system', ...columns.map(({ title }) => title)]} />
         <tbody>
           {costs.map((cost) => (
@@ -94,7 +94,7 @@ export function CostSection({ costs }: { readonly costs: readonly SystemCost[] }
         {hasSplit &&
           ' A request is cut off if its side of a partition lacks a majority of the voters from start to end, and in the majority if its side has one. ' +
             'These numbers include failovers, and other faults that coincide with a partition. ' +
-            'Anomalies are documented trade-offs, counted in the runs that cut off a client. ' +
+            'Anomalies are documented trade-offs, counted with and without a partition. ' +
             'Recovery is the time from the end of the partition until a cut-off client is served again, including any delay from later faults.'}
       </p>
     </Section>
@@ -123,8 +123,8 @@ function latencyText(latencies: Latencies = {}): VNode {
 
 /** What each system answered while it was cut off, beside the anomalies that its clients saw. */
 function CapChart(props: { readonly costs: readonly SystemCost[] }): VNode | null {
-  const costs = props.costs.filter(({ cap, writes }) => cap !== undefined && writes.of > 0);
-  if (costs.length < 2) return null;
+  const costs = props.costs.filter(({ cap }) => cap !== undefined);
+  if (costs.length < 2 || !hasPartitions(costs)) return null;
   const barsOf = (share: (cost: SystemCost) => SampledShare) =>
     costs.map((cost) => ({ label: `${cost.name} (${cost.cap})`, reading: readShare(share(cost)), class: cost.cap! }));
   return (
@@ -136,7 +136,7 @@ function CapChart(props: { readonly costs: readonly SystemCost[] }): VNode | nul
       />
       <BarChart
         title="Anomalies"
-        meaning="the most frequent one, as a share of all answers in the same runs"
+        meaning="the most frequent one, as a share of all answers"
         bars={barsOf(({ anomaly }) => anomaly)}
       />
     </div>

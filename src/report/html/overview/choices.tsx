@@ -1,50 +1,27 @@
 import type { VNode } from 'preact';
+import { type ClaimSummary, describeHeld } from '../../../checkers/core/claims/summary.ts';
 import { describeLimits } from '../../../definition/systems/claim.ts';
-import { checkChoice, type ChoiceResult } from '../../../checkers/core/claims/choice.ts';
-import type { Score } from '../../../checkers/core/claims/scorecard.ts';
-import type { VerdictKind } from '../../../checkers/core/verdict.ts';
-import type { Claim } from '../../../definition/systems/claim.ts';
+import { parseDesign } from '../../../definition/systems/designs.ts';
 import { countOf, listText } from '../../../history/text/plain-text.ts';
 import { Section, TableHead, VerdictMark } from '../document.tsx';
-import { correctRow, type ReportView, scoreOf, withOpenFailures } from '../report-view.ts';
-import { heldText } from './guarantees.tsx';
+import { outsideClaimOf, type ReportView, type SystemFacts } from '../report-view.ts';
 import { MIN_SAMPLE } from '../../measures.ts';
-
-interface Row extends ChoiceResult {
-  readonly name: string;
-  readonly claim: Claim;
-  readonly score: Score;
-}
-
-/** Undefined if a system states no choice, or its correct code was not run. */
-function rowOf(view: ReportView, name: string): Row | undefined {
-  const claim = view.factsOf(name)?.claim;
-  const score = scoreOf(view, name);
-  return claim?.cap === undefined || score.runs === 0
-    ? undefined
-    : { name, claim, score, ...checkChoice(claim, score) };
-}
-
-/** Undefined if a system states no choice, or was not run. */
-export function choiceVerdict(view: ReportView, name: string): VerdictKind | undefined {
-  if (view.factsOf(name)?.claim.cap === undefined) return undefined;
-  const choice = correctRow(view, name)?.choice;
-  return choice ? withOpenFailures(view, name, choice) : rowOf(view, name)?.verdict;
-}
 
 /** Such as `All 3 systems kept their CAP choice.` Undefined unless all did. */
 export function choiceSentence(view: ReportView): string | undefined {
-  if (view.names.some((name) => choiceVerdict(view, name) !== 'holds')) return undefined;
-  const rows = view.names.map((name) => ({ name, cap: view.factsOf(name)!.claim.cap }));
-  const names = listText(rows.map(({ name, cap }) => `${name} (${cap})`));
+  const rows = view.names.map((name) => ({ name, choice: view.summaryOf(name).choice }));
+  if (rows.some(({ choice }) => choice?.standing !== 'holds')) return undefined;
+  const names = listText(rows.map(({ name, choice }) => `${name} (${choice!.cap})`));
   if (rows.length <= 1) return rows[0] && `${names} kept its CAP choice.`;
-  return `${rows.length > 2 ? `All ${rows.length} systems` : names} kept their CAP choice.`;
+  const systems = new Set(view.names.map((name) => parseDesign(name).system));
+  return `${systems.size > 2 ? `All ${systems.size} systems` : names} kept their CAP choice.`;
 }
 
 /** A system's choice, its scope, what was measured, and the verdict. */
 export function ChoiceSection({ view }: { readonly view: ReportView }): VNode | null {
-  const row = rowOf(view, view.names[0]!);
-  if (row === undefined) return null;
+  const name = view.names[0]!;
+  const summary = view.summaryOf(name);
+  if (summary.choice === undefined || summary.runs === 0 || outsideClaimOf(view, name) !== undefined) return null;
   return (
     <Section id="choices" title="Did it keep its CAP choice?">
       <p class="quiet">
@@ -56,7 +33,7 @@ export function ChoiceSection({ view }: { readonly view: ReportView }): VNode | 
         <caption>Runs without injected bugs, within the fault model</caption>
         <TableHead titles={['choice', 'scope', 'measured', 'verdict']} />
         <tbody>
-          <ChoiceRow row={{ ...row, verdict: choiceVerdict(view, row.name)! }} />
+          <ChoiceRow system={view.factsOf(name)!} summary={summary} />
         </tbody>
       </table>
       <p class="quiet">
@@ -67,7 +44,13 @@ export function ChoiceSection({ view }: { readonly view: ReportView }): VNode | 
   );
 }
 
-function ChoiceRow({ row: { name, claim, score, measures, verdict } }: { readonly row: Row }): VNode {
+interface RowProps {
+  readonly system: SystemFacts;
+  readonly summary: ClaimSummary;
+}
+
+function ChoiceRow({ system: { name, claim }, summary }: RowProps): VNode {
+  const { measures, standing } = summary.choice!;
   return (
     <tr>
       <th scope="row">
@@ -92,9 +75,9 @@ function ChoiceRow({ row: { name, claim, score, measures, verdict } }: { readonl
       </td>
       <td data-label="verdict">
         <p>
-          <VerdictMark verdict={verdict} />{' '}
+          <VerdictMark verdict={standing!} />{' '}
           <span class="quiet">
-            guarantees: {heldText(score)} in {countOf(score.runs, 'run')}
+            {describeHeld(summary)} in {countOf(summary.runs, 'run')}
           </span>
         </p>
       </td>

@@ -1,4 +1,5 @@
 import type { VNode } from 'preact';
+import { describeHeld } from '../../../checkers/core/claims/summary.ts';
 import { countOf, words } from '../../../history/text/plain-text.ts';
 import type { ComparedDesign, DesignComparison } from '../../compare-designs.ts';
 import { ScrollTable, Section, TableHead, VerdictMark } from '../document.tsx';
@@ -55,10 +56,11 @@ export function designsPage({ system, method, designs, measures, notes }: Design
   );
 }
 
-function DesignVerdict({ score, violated, failures }: ComparedDesign): VNode {
+function DesignVerdict({ score, outsideClaim, violated, failures }: ComparedDesign): VNode {
   return (
     <span class="measure">
-      <VerdictMark verdict={score.verdict} />
+      <VerdictMark verdict={score.standing} /> <span class="quiet">{describeHeld(score)}</span>{' '}
+      {outsideClaim !== undefined && <span class="quiet">outside the claim</span>}
       {violated.map((one) => {
         const shown = failures.find(({ signature, hasPage }) => signature.guarantee === one.name && hasPage !== false);
         return (

@@ -112,13 +112,13 @@ function GroupOfFailures({ view, group }: { readonly view: ReportView; readonly 
 function CaseLinks({ view, links }: { readonly view: ReportView; readonly links: readonly CaseLink[] }): VNode {
   return (
     <ul class="cases">
-      {links.map(({ result, page, status, headline, witness, caseFile }) => (
+      {links.map(({ result, page, status, headline, witness, caseFile, isOtherCode }) => (
         <li key={page}>
           {status && <b class={`verdict ${VERDICT_OF_STATUS[status]}`}>{status}: </b>}
           <a href={page}>
             seed {result.seed}, {result.preset}
           </a>{' '}
-          {status !== 'fixed' && <OtherCodeMark row={correctRow(view, result.system)} />}
+          {status !== 'fixed' && isOtherCode === true && <OtherCodeMark row={correctRow(view, result.system)} />}
           {headline} <span class="quiet">{clipped(witness, MESSAGE_LENGTH)}</span>{' '}
           {(status === 'not seen again' || page.endsWith('.json')) && (
             <code>{caseCommand(view.factsOf(result.system) ?? {}, 'replay', caseFile)}</code>

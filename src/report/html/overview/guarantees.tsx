@@ -3,17 +3,19 @@ import { describeSkipped } from '../../../checkers/core/claims/claim-result.ts';
 import { findGuarantee } from '../../../checkers/core/claims/history-claim.ts';
 import { PROPERTIES, propertyOf } from '../../../checkers/core/claims/properties.ts';
 import { partialScore, type Score, scoreRuns, describeRuns } from '../../../checkers/core/claims/scorecard.ts';
+import type { ClaimSummary, GuaranteeSummary } from '../../../checkers/core/claims/summary.ts';
 import type { Claim } from '../../../definition/systems/claim.ts';
-import { countOf, words } from '../../../history/text/plain-text.ts';
+import { countOf, listText, words } from '../../../history/text/plain-text.ts';
 import { replayCommandOf } from '../../reporters/text/reproduce.ts';
 import { ExercisedList, ScrollTable, Section, TableHead, Terms, VerdictMark } from '../document.tsx';
 import { describeClientView } from '../faults.ts';
-import { correctRow, type ReportView, scoreOf } from '../report-view.ts';
+import { casePageName, EXCUSED_SUFFIX } from '../page-names.ts';
+import { correctRow, type ReportView } from '../report-view.ts';
 
 /** Each guarantee of the view's only system, with its meaning, its verdict, and how often it was exercised. */
 export function Guarantees({ view }: { readonly view: ReportView }): VNode {
   const claim = view.factsOf(view.names[0]!)?.claim;
-  const score = scoreOf(view, view.names[0]!);
+  const score = view.summaryOf(view.names[0]!);
   const all = [...new Set([...(claim?.guarantees ?? []), ...score.guarantees].map(({ name }) => name))];
   const groups = [...PROPERTIES, undefined]
     .map((property) => ({
@@ -52,7 +54,7 @@ export function Guarantees({ view }: { readonly view: ReportView }): VNode {
 interface RowProps {
   readonly name: string;
   readonly claim: Claim | undefined;
-  readonly score: Score;
+  readonly score: ClaimSummary;
 }
 
 function GuaranteeRow({ name, claim, score: { guarantees } }: RowProps): VNode {
@@ -74,15 +76,17 @@ function GuaranteeRow({ name, claim, score: { guarantees } }: RowProps): VNode {
           </>
         )}
       </td>
-      <td>{score !== undefined && <ExercisedList exercised={score.exercised} />}</td>
+      <td>
+        {score !== undefined && <ExercisedList exercised={score.exercised} />}{' '}
+        {score !== undefined && <div class="strength">{describeEvidence(score)}</div>}
+      </td>
     </tr>
   );
 }
 
-/** How many guarantees held, such as `11 of 12 held`. */
-export function heldText({ guarantees }: Score): string {
-  const held = guarantees.filter(({ verdict }) => verdict === 'holds').length;
-  return `${held} of ${guarantees.length} held`;
+function describeEvidence({ verdict, reason = '', scope, testedBy }: GuaranteeSummary): string {
+  if (verdict === 'vacuous') return reason;
+  return `for ${scope.text}${testedBy.length === 0 ? '' : `; faults: ${listText(testedBy)}`}`;
 }
 
 /** The faults that were skipped, the caveats, and the errors of clients. */
@@ -98,17 +102,26 @@ function Notes({ view }: { readonly view: ReportView }): VNode {
     reproduce: replayCommandOf(factsOf(result.system), result),
   }));
   const name = view.names[0]!;
-  const score = correctRow(view, name) ? scoreOf(view, name) : partialScore(scoreRuns(runs), measured.incomplete);
+  const score = correctRow(view, name) ? view.summaryOf(name) : partialScore(scoreRuns(runs), measured.incomplete);
   return (
     <div id="notes">
       {notesOn(score).map((note) => (
         <p key={note}>
-          <b>Note:</b> {note}
+          <b>Note:</b> {note} <ExcusedExample view={view} note={note} />
         </p>
       ))}
       <NeverFailed score={score} />
     </div>
   );
+}
+
+/** For the note on a limitation: a link to a run in which it excused requests. */
+function ExcusedExample({ view, note }: { readonly view: ReportView; readonly note: string }): VNode | null {
+  const page = view.groups.correct
+    .filter(({ claimResult }) => claimResult.excused?.some((one) => note.startsWith(one.note)))
+    .map((result) => casePageName(result, EXCUSED_SUFFIX))
+    .find((name) => view.measured.otherPages?.includes(name));
+  return page === undefined ? null : <a href={page}>See an example.</a>;
 }
 
 function NeverFailed({ score: { calls = [] } }: { readonly score: Score }): VNode | null {

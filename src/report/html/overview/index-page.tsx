@@ -1,8 +1,19 @@
 import type { VNode } from 'preact';
+import type { Standing } from '../../../checkers/core/claims/summary.ts';
+import { parseDesign } from '../../../definition/systems/designs.ts';
 import { countOf, listText, partOf } from '../../../history/text/plain-text.ts';
+import type { RunResult } from '../../../search/plans/run-result.ts';
 import { Section } from '../document.tsx';
 import { documentText } from '../page-html.ts';
-import { isBug, isViolated, openFailures, type ReportView, type RunGroups } from '../report-view.ts';
+import {
+  correctRow,
+  isViolated,
+  openFailures,
+  outsideClaimOf,
+  type ReportView,
+  restrictView,
+  type RunGroups,
+} from '../report-view.ts';
 import { CostSection, costTitle } from './availability-cost.tsx';
 import { choiceSentence } from './choices.tsx';
 import { ComparedSection } from './compared.tsx';
@@ -12,10 +23,19 @@ import { Guarantees } from './guarantees.tsx';
 import { BoundaryTable, RecallTable } from './measured-tables.tsx';
 import { OtherPages } from './other-pages.tsx';
 import { costsOf } from './system-cost.ts';
-import { SystemsTable } from './systems-table.tsx';
+import { DesignsTable, SystemsTable } from './systems-table.tsx';
 
 /** The index page as HTML. */
-export function indexPage(view: ReportView): string {
+export function indexPage(report: ReportView): string {
+  const outside = report.names.filter((name) => outsideClaimOf(report, name) !== undefined);
+  const designs = restrictView(report, outside);
+  const view =
+    outside.length === 0
+      ? report
+      : restrictView(
+          report,
+          report.names.filter((name) => !outside.includes(name)),
+        );
   const { groups, names, measured } = view;
   const { rows = [] } = measured;
   // Where only some rows are incomplete, each says so itself.
@@ -27,17 +47,17 @@ export function indexPage(view: ReportView): string {
   const verdict = [
     ...(reasons.size === 0 ? [] : [`Incomplete: ${[...reasons].join('; ')}.`]),
     ...open,
-    ...(open.length === 0 || groups.correct.some(isViolated) ? [verdictSentence(groups)] : []),
+    ...(open.length === 0 || groups.correct.some(isViolated) ? [verdictSentence(groups, outside.length > 0)] : []),
     ...doubts,
   ].join(' ');
-  const sections = sectionsOf(view);
+  const sections = sectionsOf(view, designs);
   return documentText(
     'capcheck report',
     <main id="content" class="index">
       <header>
         <p class="overline">capcheck report</p>
         <h1 class="sentence">{kept ?? verdict}</h1>
-        <p class="lead">{kept === undefined ? runsSentence(groups, names) : verdict}</p>
+        <p class="lead">{kept === undefined ? runsSentence(groups, names, designs.results) : verdict}</p>
         <NotTested view={view} />
         <LatestFailures view={view} />
         <div class="toolbar">
@@ -60,9 +80,10 @@ export function indexPage(view: ReportView): string {
 
 /** What a narrowed search has ruled out. */
 function NotTested({ view }: { readonly view: ReportView }): VNode | null {
-  const lists = (view.measured.rows ?? [])
-    .filter((row) => isBug(row) && row.verdict !== 'violated')
-    .flatMap(({ system, notTested = [] }) => (notTested.length === 0 ? [] : `${notTested.join(', ')} (${system})`));
+  const lists = view.names.flatMap((name) => {
+    const { verdict, notTested } = view.summaryOf(name);
+    return verdict === 'violated' || notTested.length === 0 ? [] : `${notTested.join(', ')} (${name})`;
+  });
   return lists.length === 0 ? null : <p class="quiet">Not tested: {lists.join('; ')}.</p>;
 }
 
@@ -74,7 +95,7 @@ interface ListedSection {
 }
 
 /** The verdict, the anomalies and the system comparisons. All other details are on the per-system pages. */
-function sectionsOf(view: ReportView): readonly ListedSection[] {
+function sectionsOf(view: ReportView, designs: ReportView): readonly ListedSection[] {
   const {
     names,
     groups,
@@ -86,6 +107,7 @@ function sectionsOf(view: ReportView): readonly ListedSection[] {
   const steps = expectedOutsideFault(view).filter((one) => one.results.length + one.cases.length > 0);
   return [
     names.length > 0 && { id: 'systems', title: 'Verdicts', content: <SystemsTable view={view} /> },
+    designs.names.length > 0 && { id: 'designs', title: 'Designs', content: <DesignsTable view={designs} /> },
     other !== undefined && {
       id: 'compared',
       title: 'Comparison',
@@ -121,7 +143,8 @@ function MeantToBreak({ variants, steps }: Readonly<Record<'variants' | 'steps',
 const MAX_NAMED = 4;
 
 function namesText(systems: readonly string[]): string {
-  return systems.length > MAX_NAMED ? countOf(systems.length, 'system') : listText(systems);
+  if (systems.length <= MAX_NAMED) return listText(systems);
+  return countOf(new Set(systems.map((name) => parseDesign(name).system)).size, 'system');
 }
 
 /** The open failures that the counts of runs don't show, since the runs on the current code have missed them. */
@@ -136,15 +159,16 @@ function openSentence(view: ReportView): readonly string[] {
 }
 
 /** Sentences about what the counts of runs leave out. */
-function doubtsAbout({ measured: { rows = [] } }: ReportView): readonly string[] {
-  const untested = rows.filter((row) => isBug(row) && row.verdict === 'vacuous').map(({ system }) => system);
-  const undecided = rows.filter((row) => isBug(row) && row.verdict === 'unknown');
-  const outdated = rows.filter((row) => isBug(row) && row.isOtherCode === true).map(({ system }) => system);
+function doubtsAbout(view: ReportView): readonly string[] {
+  const searched = view.names.filter((name) => view.summaryOf(name).runs > 0 || correctRow(view, name) !== undefined);
+  const having = (standing: Standing): readonly string[] =>
+    searched.filter((name) => view.summaryOf(name).standing === standing);
+  const [partly, untested, undecided] = [having('partly tested'), having('vacuous'), having('unknown')];
+  const outdated = searched.filter((name) => correctRow(view, name)?.isOtherCode === true);
   return [
+    ...(partly.length === 0 ? [] : [`The claim of ${namesText(partly)} was only partly tested.`]),
     ...(untested.length === 0 ? [] : [`The runs left a claim untested for ${namesText(untested)}.`]),
-    ...(undecided.length === 0
-      ? []
-      : [`The verdict is unknown for ${namesText(undecided.map(({ system }) => system))}.`]),
+    ...(undecided.length === 0 ? [] : [`The verdict is unknown for ${namesText(undecided)}.`]),
     ...(outdated.length === 0 ? [] : [`The results of ${namesText(outdated)} are from other code.`]),
   ];
 }
@@ -153,7 +177,11 @@ function doubtsAbout({ measured: { rows = [] } }: ReportView): readonly string[]
  * The runs by their purpose: `30 runs within the fault model and 6 runs with an injected bug
  * (kafka).`
  */
-function runsSentence({ correct, variants, outsideFaultModel }: RunGroups, systems: readonly string[]): string {
+function runsSentence(
+  { correct, variants, outsideFaultModel }: RunGroups,
+  systems: readonly string[],
+  outsideClaim: readonly RunResult[],
+): string {
   const kinds = [
     [correct, 'within the fault model'],
     [variants, 'with an injected bug'],
@@ -162,14 +190,16 @@ function runsSentence({ correct, variants, outsideFaultModel }: RunGroups, syste
   const parts = kinds
     .filter(([runs]) => runs.length > 0)
     .map(([runs, what]) => `${countOf(runs.length, 'run')} ${what}`);
-  return parts.length === 0 ? 'No runs.' : `${listText(parts)} (${namesText(systems)}).`;
+  const sentences = parts.length === 0 ? [] : [`${listText(parts)} (${namesText(systems)}).`];
+  if (outsideClaim.length > 0) sentences.push(`${countOf(outsideClaim.length, 'run')} of designs outside the claim.`);
+  return sentences.join(' ') || 'No runs.';
 }
 
 /**
  * The overall verdict. Variants and runs outside the fault model must fail, so they count only if there are no other
  * runs.
  */
-function verdictSentence({ correct, variants, outsideFaultModel }: RunGroups): string {
+function verdictSentence({ correct, variants, outsideFaultModel }: RunGroups, hasDesigns: boolean): string {
   const broken = correct.filter(isViolated).length;
   const unknown = correct.filter(({ claimResult }) => claimResult.verdict === 'unknown').length;
   if (broken > 0) return `${partOf(broken, correct.length, 'run')} within the fault model violated a guarantee.`;
@@ -180,6 +210,6 @@ function verdictSentence({ correct, variants, outsideFaultModel }: RunGroups): s
     return `No guarantee was violated in ${countOf(correct.length, 'run')} within the fault model${undecided}.`;
   }
   const expected = [...variants, ...outsideFaultModel];
-  if (expected.length === 0) return 'Nothing was run.';
+  if (expected.length === 0) return hasDesigns ? 'Only designs outside the claim were run.' : 'Nothing was run.';
   return `${partOf(expected.filter(isViolated).length, expected.length, 'run')} expected to violate a guarantee did so.`;
 }

@@ -4,19 +4,18 @@ import {
   type SampledShare,
 } from '../../../checkers/core/claims/claim-result.ts';
 import type { CapChoice } from '../../../checkers/core/claims/history-claim.ts';
-import { scoreRuns } from '../../../checkers/core/claims/scorecard.ts';
-import { type ReportView, scoreOf } from '../report-view.ts';
+import type { ReportView } from '../report-view.ts';
 
 /** The cost of a system's CAP choice: requests left unanswered during partitions, and anomalies from answering. */
 export interface SystemCost {
   readonly name: string;
   readonly cap: CapChoice | undefined;
-  /** Totals of all runs with faults. */
+  /** Totals of all runs. */
   readonly total: AvailabilityCost;
   /** Answered writes of clients that were cut off from the majority. */
   readonly writes: SampledShare;
   /**
-   * The most frequent documented anomaly, as a share of answered requests in runs that cut off a client. Kinds are not
+   * The most frequent documented anomaly, as a share of all answered requests. Kinds are not
    * summed, since one read can count as several. `name` is undefined if no anomaly was observed.
    */
   readonly anomaly: SampledShare & { readonly name: string | undefined };
@@ -28,19 +27,17 @@ export interface SystemCost {
 export function costsOf(view: ReportView): readonly SystemCost[] {
   const { names, groups, factsOf } = view;
   const costs = names.flatMap((name): readonly SystemCost[] => {
-    const results = groups.correct.filter(({ system }) => system === name);
-    const faulty = results.filter(({ faults }) => faults.length > 0);
-    if (faulty.length === 0) return [];
-    const claim = factsOf(name)?.claim;
-    const total = scoreRuns(faulty).availabilityCost;
-    const split = scoreRuns(faulty.filter(({ claimResult }) => claimResult.availabilityCost.minorityOperations > 0));
-    const [worst] = split.tradeoffs
-      .filter(({ observed, rate }) => observed > 0 && rate === undefined)
-      .filter((measure) => claim?.tradeoffs.find((one) => one.name === measure.name)?.isAnomaly !== false)
+    if (!groups.correct.some(({ system, faults }) => system === name && faults.length > 0)) return [];
+    const { availabilityCost: total, tradeoffs, choice, price, verdict } = view.summaryOf(name);
+    const isAnomaly = (tradeoff: string): boolean =>
+      tradeoff === price?.name ||
+      factsOf(name)?.claim.tradeoffs.find((one) => one.name === tradeoff)?.isAnomaly !== false;
+    const [worst] = tradeoffs
+      .filter((one) => one.observed > 0 && one.rate === undefined && isAnomaly(one.name))
       .toSorted((a, b) => b.observed - a.observed);
-    const anomaly = { name: worst?.name, observed: worst?.observed ?? 0, of: split.availabilityCost.answered };
-    const isViolated = scoreOf(view, name).verdict === 'violated';
-    return [{ name, cap: claim?.cap, total, writes: minorityShares(total).writes, anomaly, isViolated }];
+    const anomaly = { name: worst?.name, observed: worst?.observed ?? 0, of: total.answered };
+    const { writes } = minorityShares(total);
+    return [{ name, cap: choice?.cap, total, writes, anomaly, isViolated: verdict === 'violated' }];
   });
   return costs.toSorted((a, b) => Number(a.cap === 'AP') - Number(b.cap === 'AP'));
 }

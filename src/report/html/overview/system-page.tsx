@@ -1,5 +1,6 @@
 import type { VNode } from 'preact';
 import { scoreRuns } from '../../../checkers/core/claims/scorecard.ts';
+import { summarizeRuns } from '../../../checkers/core/claims/summary.ts';
 import { finalPhaseStart } from '../../../checkers/core/cluster/phases.ts';
 import type { Claim } from '../../../definition/systems/claim.ts';
 import { crc32 } from '../../../history/bytes.ts';
@@ -14,7 +15,14 @@ import { Exaggerations, exaggerationsOf } from '../exaggerations.tsx';
 import { documentText } from '../page-html.ts';
 import { TimeScale } from '../plots/frame.tsx';
 import { GoodputPlot, isScripted } from '../plots/goodput-plot.tsx';
-import { type CaseLink, correctRow, type FailureCase, groupRuns, type ReportView } from '../report-view.ts';
+import {
+  type CaseLink,
+  correctRow,
+  type FailureCase,
+  outsideClaimOf,
+  type ReportView,
+  restrictView,
+} from '../report-view.ts';
 import { CostSection } from './availability-cost.tsx';
 import { ChoiceSection } from './choices.tsx';
 import { expectedOutsideFault, ExpectedTable, expectedVariants } from './expected-table.tsx';
@@ -26,7 +34,7 @@ import { costsOf } from './system-cost.ts';
 /** Changes whenever the verdicts on a system's page do. The page contains it, to show whether it is current. */
 export function systemPageStamp(report: ReportView, name: string): string {
   const rows = (report.measured.rows ?? []).filter(({ system }) => system === name);
-  const { cases, results } = onlyOf(report, name);
+  const { cases, results } = restrictView(report, [name]);
   const state = [
     results.length,
     rows.map(({ codeVersion, isOtherCode, verdict, incomplete }) => [codeVersion, isOtherCode, verdict, incomplete]),
@@ -41,15 +49,20 @@ export function systemPageStamp(report: ReportView, name: string): string {
  * @param isLoaded if not, the report has only an outline of the system, and the page omits what needs its code
  */
 export function systemPage(report: ReportView, name: string, isLoaded: boolean): string {
-  const view = onlyOf(report, name);
+  const view = restrictView(report, [name]);
   const system = view.factsOf(name);
   const exaggerations = exaggerationsOf(system);
   const row = correctRow(view, name);
+  const outsideClaim = outsideClaimOf(view, name);
   const variants = expectedVariants(view);
   const steps = expectedOutsideFault(view);
   return documentText(
     `${name} · capcheck`,
-    <main id="content" data-stamp={systemPageStamp(report, name)}>
+    <main
+      id="content"
+      class={row?.isOtherCode === true ? 'other-code' : undefined}
+      data-stamp={systemPageStamp(report, name)}
+    >
       <header>
         <nav aria-label="Breadcrumb">
           <a href="index.html">Report</a> / {name}
@@ -70,6 +83,7 @@ export function systemPage(report: ReportView, name: string, isLoaded: boolean):
             .
           </p>
         )}
+        {outsideClaim !== undefined && <p class="lead">This design is outside the claim: {outsideClaim}.</p>}
         {row !== undefined && (
           <p class="quiet">
             <OtherCodeMark row={row} />
@@ -101,12 +115,6 @@ export function systemPage(report: ReportView, name: string, isLoaded: boolean):
       <CoverageTable results={view.groups.correct} />
     </main>,
   );
-}
-
-function onlyOf(view: ReportView, name: string): ReportView {
-  const results = view.results.filter(({ system }) => system === name);
-  const cases = view.cases.filter(({ result }) => result.system === name);
-  return { ...view, results, cases, names: [name], groups: groupRuns(results) };
 }
 
 /** The faults that the system must survive, with their bounds. */
@@ -227,11 +235,11 @@ function Incident({ view, buggy, fixed }: IncidentProps): VNode {
         {system}: {scenario?.name ?? preset}
       </h3>
       <div class="charts">
-        {sides.map(({ page, result: { variant, claimResult }, shown }) => (
+        {sides.map(({ page, result, result: { variant, claimResult }, shown }) => (
           <div key={page}>
             <p>
               <a href={page}>{variant === null ? 'Fixed' : `With the bug (${variant})`}</a>{' '}
-              <VerdictMark verdict={claimResult.verdict} />{' '}
+              <VerdictMark verdict={summarizeRuns(view.factsOf(system)!.claim, [result]).standing} />{' '}
               {listText(
                 claimResult.guarantees.flatMap(({ name, verdict }) =>
                   verdict.verdict === 'violated' ? words(name) : [],

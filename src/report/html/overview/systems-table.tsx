@@ -1,15 +1,19 @@
 import type { VNode } from 'preact';
-import { CAP_COLUMNS, type CapColumn, type CapCell } from '../../../checkers/core/claims/cap-table.ts';
 import { REFUSAL_PRICE } from '../../../checkers/core/claims/prices.ts';
 import { propertyOf } from '../../../checkers/core/claims/properties.ts';
-import type { Score } from '../../../checkers/core/claims/scorecard.ts';
-import type { VerdictKind } from '../../../checkers/core/verdict.ts';
-import { countOf, countText, words } from '../../../history/text/plain-text.ts';
-import { CapMark, OtherCodeMark, ScrollTable, VerdictMark } from '../document.tsx';
+import {
+  CAP_COLUMNS,
+  type CapColumn,
+  type ClaimSummary,
+  describeHeld,
+  type Price,
+  type Standing,
+} from '../../../checkers/core/claims/summary.ts';
+import { countOf, listText, words } from '../../../history/text/plain-text.ts';
+import { CapMark, OtherCodeMark, ScrollTable, Section, TableHead, VerdictMark } from '../document.tsx';
 import { systemPageName } from '../page-names.ts';
-import { correctRow, priceCase, type ReportView, scoreOf, type SystemFacts } from '../report-view.ts';
-import { choiceVerdict } from './choices.tsx';
-import { heldText, notesOn } from './guarantees.tsx';
+import { correctRow, outsideClaimOf, priceCase, type ReportView, type SystemFacts } from '../report-view.ts';
+import { notesOn } from './guarantees.tsx';
 
 /** A row for each system, with its verdicts on its CAP choice, the properties, and all its guarantees. */
 export function SystemsTable({ view }: { readonly view: ReportView }): VNode {
@@ -17,7 +21,7 @@ export function SystemsTable({ view }: { readonly view: ReportView }): VNode {
   const hasChoices = systems.some(({ claim }) => claim.cap !== undefined);
   const hasProperties = systems.some(({ claim }) => claim.guarantees.some(propertyOf));
   const columns = CAP_COLUMNS.filter(({ name }) => hasChoices || (hasProperties && name !== 'choices'));
-  const rows = view.names.map((name) => ({ view, name, score: scoreOf(view, name) }));
+  const rows = view.names.map((name) => ({ view, name, summary: view.summaryOf(name) }));
   // A failure must not be below a screen of green rows.
   rows.sort((a, b) => Number(isInDoubt(b)) - Number(isInDoubt(a)));
   const caption =
@@ -46,7 +50,7 @@ export function SystemsTable({ view }: { readonly view: ReportView }): VNode {
             const { name } = row;
             const company = view.factsOf(name)?.original?.company;
             return (
-              <tr key={name} data-filter={claimedBy(view.factsOf(name))}>
+              <tr key={name} class={rowClass(row)} data-filter={claimedBy(view.factsOf(name))}>
                 <th scope="row">
                   <a href={systemPageName(name)}>{name}</a> <small>{company}</small>{' '}
                   <OtherCodeMark row={correctRow(view, name)} />
@@ -80,6 +84,42 @@ export function SystemsTable({ view }: { readonly view: ReportView }): VNode {
   );
 }
 
+/** The designs that a claim does not cover. What they break says nothing about their systems. */
+export function DesignsTable({ view }: { readonly view: ReportView }): VNode {
+  const rows = view.names.map((name) => ({ view, name, summary: view.summaryOf(name) }));
+  return (
+    <Section id="designs" title="Designs outside the claim">
+      <ScrollTable
+        caption="These settings are checked against a claim that does not cover them"
+        class="designs stacked"
+      >
+        <TableHead titles={['design', 'why it is outside', 'all guarantees', 'what it breaks']} />
+        <tbody>
+          {rows.map((row) => (
+            <tr key={row.name} class={rowClass(row)} data-filter={row.name}>
+              <th scope="row">
+                <a href={systemPageName(row.name)}>{row.name}</a> <OtherCodeMark row={correctRow(view, row.name)} />
+              </th>
+              <td data-label="why it is outside">{outsideClaimOf(view, row.name)}</td>
+              <td data-label="all guarantees">
+                <TotalCell {...row} />
+              </td>
+              <td data-label="what it breaks">
+                {listText(row.summary.guarantees.flatMap((one) => (one.verdict === 'violated' ? words(one.name) : [])))}
+              </td>
+            </tr>
+          ))}
+        </tbody>
+      </ScrollTable>
+    </Section>
+  );
+}
+
+/** What held on other code is not green. */
+function rowClass({ view, name }: Row): string | undefined {
+  return correctRow(view, name)?.isOtherCode === true ? 'other-code' : undefined;
+}
+
 /** The words by which the filter finds a row, besides its text. */
 function claimedBy(system: SystemFacts | undefined): string {
   const guarantees = system?.claim.guarantees ?? [];
@@ -89,35 +129,33 @@ function claimedBy(system: SystemFacts | undefined): string {
 interface Row {
   readonly view: ReportView;
   readonly name: string;
-  readonly score: Score;
+  readonly summary: ClaimSummary;
 }
 
-function isInDoubt({ score }: Row): boolean {
-  return score.verdict === 'violated' || score.verdict === 'unknown';
+function isInDoubt({ summary: { verdict } }: Row): boolean {
+  return verdict === 'violated' || verdict === 'unknown';
 }
 
-function ChoiceCell({ view, name }: Row): VNode {
-  const system = view.factsOf(name);
-  if (system?.claim.cap === undefined) return <span class="absent">none</span>;
-  const { cap, capOnlyFor } = system.claim;
+function ChoiceCell({ view, name, summary: { choice } }: Row): VNode {
+  if (choice === undefined) return <span class="absent">none</span>;
   return (
     <>
-      <Evidence name={name} section="choices" verdict={choiceVerdict(view, name)} />{' '}
+      <Evidence name={name} section="choices" verdict={choice.standing} />{' '}
       <small>
-        <CapMark system={system} />
+        <CapMark system={view.factsOf(name)} />
         {/* The next cell says what an AP choice covers. */}
-        {cap === 'CP' && capOnlyFor !== undefined && `, only for ${capOnlyFor}`}
+        {choice.cap === 'CP' && choice.isNarrow && `, only for ${choice.scope}`}
       </small>
     </>
   );
 }
 
-function PropertyCell({ view, name, score, column }: Row & { readonly column: CapColumn }): VNode {
+function PropertyCell({ view, name, summary, column }: Row & { readonly column: CapColumn }): VNode {
   const claim = view.factsOf(name)?.claim;
   if (claim === undefined) return <span class="absent">not loaded</span>;
-  const { claimed, givenUp, whyAbsent } = column.cellOf(claim, score);
-  if (claimed === undefined && givenUp === undefined) return <span class="absent">{whyAbsent}</span>;
-  const wantsInjected = claimed?.verdict !== 'violated' && claimed?.verdict !== 'unknown';
+  const { kept, givenUp, whyAbsent } = summary.cells[column.name];
+  if (kept === undefined && givenUp === undefined) return <span class="absent">{whyAbsent}</span>;
+  const wantsInjected = kept?.standing !== 'violated' && kept?.standing !== 'unknown';
   const checks = claim.guarantees.filter((one) => propertyOf(one)?.name === column.name).map((one) => one.name);
   const example = view.cases.find(({ result: run, signature, status }) => {
     const isOfKind = run.system === name && run.outsideFaultModel === null && (run.variant !== null) === wantsInjected;
@@ -125,55 +163,53 @@ function PropertyCell({ view, name, score, column }: Row & { readonly column: Ca
   });
   return (
     <>
-      {claimed && <Evidence name={name} section={column.name} verdict={claimed.verdict} />}{' '}
-      {claimed?.of !== undefined && <small>for {claimed.of}</small>}{' '}
+      {kept && <Evidence name={name} section={column.name} verdict={kept.standing} />}{' '}
+      {kept && <small>for {kept.scope}</small>}{' '}
       {example !== undefined && (
         <a class="example" href={example.page}>
           {wantsInjected ? '(see a caught bug)' : '(see the anomaly)'}
         </a>
       )}{' '}
-      {givenUp && <GivenUp view={view} name={name} {...givenUp} />}
+      {givenUp && <GivenUp view={view} name={name} price={givenUp} />}
     </>
   );
 }
 
-function GivenUp({ view, name, price, times }: Omit<Row, 'score'> & NonNullable<CapCell['givenUp']>): VNode {
-  const shown = priceCase(view, name, price);
-  if (price === undefined || (times === 0 && shown === undefined))
+function GivenUp({ view, name, price }: Omit<Row, 'summary'> & { readonly price: Price }): VNode {
+  const shown = priceCase(view, name);
+  if (price.observed === 0 && shown === undefined)
     return (
       <div>
-        <span class="quiet">not seen</span> <small>{price ? 'may be given up' : 'no trade-off measures it'}</small>
+        <span class="quiet">not seen</span> <small>may be given up</small>
       </div>
     );
-  const isRefusal = price === REFUSAL_PRICE.name;
+  const isRefusal = price.name === REFUSAL_PRICE.name;
   return (
     <div>
       <a
         class="verdict given-up"
-        href={shown?.page ?? `${systemPageName(name)}#${isRefusal ? 'availability' : 'tradeoffs'}`}
+        href={shown?.page ?? `${systemPageName(name)}#${isRefusal ? 'choices' : 'tradeoffs'}`}
       >
         given up{shown && ': see one'}
       </a>{' '}
-      {times > 0 && (
-        <small>{isRefusal ? `${countText(times)} not served` : `${words(price)}: ${countText(times)}`}</small>
-      )}
+      {price.observed > 0 && <small>{price.text}</small>}
     </div>
   );
 }
 
-function TotalCell({ view, name, score }: Row): VNode {
-  if (score.runs === 0 && score.verdict !== 'violated' && correctRow(view, name)?.errors === undefined)
+function TotalCell({ view, name, summary }: Row): VNode {
+  if (summary.runs === 0 && summary.verdict !== 'violated' && correctRow(view, name)?.errors === undefined)
     return <span class="quiet">not run</span>;
-  const notes = notesOn(score).length;
+  const notes = notesOn(summary).length;
   return (
     <>
-      <Evidence name={name} section="guarantees" verdict={score.verdict} />{' '}
+      <Evidence name={name} section="guarantees" verdict={summary.standing} />{' '}
       {notes > 0 && (
         <a class="example" href={`${systemPageName(name)}#notes`}>
           {countOf(notes, 'note')}
         </a>
       )}{' '}
-      <small>{correctRow(view, name)?.incomplete ?? heldText(score)}</small>
+      <small>{correctRow(view, name)?.incomplete ?? describeHeld(summary)}</small>
     </>
   );
 }
@@ -182,7 +218,7 @@ interface EvidenceProps {
   readonly name: string;
   /** An id on the system's page. */
   readonly section: string;
-  readonly verdict: VerdictKind | undefined;
+  readonly verdict: Standing | undefined;
 }
 
 function Evidence({ name, section, verdict }: EvidenceProps): VNode {

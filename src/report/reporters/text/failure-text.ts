@@ -1,5 +1,5 @@
 import { shownKind } from '../../../checkers/core/implicit-guarantees.ts';
-import { parseSystemName } from '../../../definition/systems/designs.ts';
+import { designOf } from '../../../definition/systems/designs.ts';
 import type { System } from '../../../definition/systems/system.ts';
 import { formatWitness } from '../../../history/text/part.ts';
 import { clipped, listText } from '../../../history/text/plain-text.ts';
@@ -18,7 +18,7 @@ export function describeFailure(failure: ReportedFailure, system: System): strin
   const { result } = failure;
   const lines = [`${nameSetting(result)}, seed ${result.seed}:`, `  ${failureHeadline(failure, system)}`];
   const witness = witnessOf(failure, system);
-  const { price } = parseSystemName(result.system);
+  const { price } = designOf(system);
   const isHeadline = ({ guarantee }: Witness): number => Number(guarantee === witness?.guarantee);
   for (const one of witnessesIn(result.claimResult.guarantees).toSorted((a, b) => isHeadline(b) - isHeadline(a))) {
     const { guarantee: name, verdict, anomaly } = one.guarantee === witness?.guarantee ? witness : one;

@@ -24,11 +24,20 @@ const EXCUSED = '  excused: the client could reach no healthy server, or a fault
  */
 export function formatScore(heading: string, score: Score, system?: System): string {
   const claim = system?.claim;
-  const rows = score.guarantees.map((guarantee) => [
-    guarantee.name,
-    paintVerdict(guarantee.verdict) + (score.runs > 1 ? ` ${describeRuns(guarantee)}` : ''),
-    describeExercised(guarantee.exercised),
-  ]);
+  const notes = notesOf(score);
+  // The heading names the guarantees that no run checked.
+  const checked = score.guarantees.filter(
+    ({ verdict, runs }) => verdict !== 'vacuous' || runs.vacuous + runs.holds > 0,
+  );
+  const rows = checked.map((guarantee) => {
+    const { name, verdict, exercised, reason = '' } = guarantee;
+    const isUnexplained = verdict === 'vacuous' && !notes.some((note) => note.endsWith(reason));
+    return [
+      name,
+      paintVerdict(verdict) + (score.runs > 1 ? ` ${describeRuns(guarantee)}` : ''),
+      [describeExercised(exercised), isUnexplained && reason].filter(Boolean).join('; '),
+    ];
+  });
   const tradeoffs = score.tradeoffs
     .filter(({ rate }) => rate === undefined)
     .map(({ name, observed, of }) => {
@@ -43,7 +52,7 @@ export function formatScore(heading: string, score: Score, system?: System): str
     ...statisticsOf(score),
     ...(hasClients ? [`  availability: ${describeCost(score.availabilityCost)}`] : []),
     ...(hasClients ? describeMinority(score, claim) : []),
-    ...notesOf(score),
+    ...notes,
     '',
   ].join('\n');
 }

@@ -31,6 +31,15 @@ export function stackTitles(titles: readonly string[]): readonly (readonly strin
   return Array.from({ length: height }, (_, line) => stacks.map((stack) => stack.at(line - height) ?? ''));
 }
 
+const CELL_WIDTH = 16;
+
+/** A row as several, with its long cells broken between words. */
+export function wrapCells(cells: readonly string[]): readonly (readonly string[])[] {
+  const stacks = cells.map((cell) => wrapAnsi(cell, CELL_WIDTH).split('\n'));
+  const height = Math.max(...stacks.map(({ length }) => length));
+  return Array.from({ length: height }, (_, line) => stacks.map((stack) => stack[line] ?? ''));
+}
+
 /** Breaks a long line between words. The later parts are indented by `hanging` columns. */
 export function wrapLine(line: string, max: number, hanging: number): readonly string[] {
   if (stringWidth(line) <= max || hanging >= max) return [line];

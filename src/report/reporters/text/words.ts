@@ -1,12 +1,19 @@
 import pc from 'picocolors';
-import type { Exercised, VerdictKind } from '../../../checkers/core/verdict.ts';
+import type { Standing } from '../../../checkers/core/claims/summary.ts';
+import type { Exercised } from '../../../checkers/core/verdict.ts';
 import { countedWords } from '../../../history/text/plain-text.ts';
 import { shownCounters } from '../../counters.ts';
 import { paint } from './paint.ts';
 
 /** A verdict, coloured if the terminal supports it. */
-export function paintVerdict(verdict: VerdictKind): string {
-  const colours = { holds: 'green', violated: 'red', unknown: 'yellow', vacuous: 'yellow' } as const;
+export function paintVerdict(verdict: Standing): string {
+  const colours = {
+    holds: 'green',
+    violated: 'red',
+    unknown: 'yellow',
+    vacuous: 'yellow',
+    'partly tested': 'yellow',
+  } as const;
   return pc.isColorSupported ? paint(colours[verdict], verdict) : verdict;
 }
 

@@ -47,7 +47,7 @@ test.each([
   expect(plan.faults.map(({ kind }) => kind)).toEqual(['partition']);
   expect(plan.operations.length).toBeLessThanOrEqual(3);
   const page = /href="([^"]*)">given up/.exec(row.index)![1]!;
-  expect(readFileSync(join(out, page), 'utf8')).toContain(`Not a bug, but the price of ${cap}`);
+  expect(readFileSync(join(out, page), 'utf8')).toContain(`Allowed as the price of ${cap}`);
 });
 
 test('a price that no run has paid is not seen, and has no page', async () => {

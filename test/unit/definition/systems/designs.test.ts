@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { parseSystemName, listSettings, withSettings } from '../../../../src/definition/systems/designs.ts';
+import { parseDesign, listSettings, withSettings } from '../../../../src/definition/systems/designs.ts';
 import { systemNamed, whyUnsupportedCluster } from '../../../../src/definition/systems/look-up.ts';
 import { drawPlan } from '../../../../src/search/plans/draw-plan.ts';
 import { simulate } from '../../../../src/search/plans/run-plan.ts';
@@ -26,7 +26,7 @@ test('the name of a design is enough to rebuild it, in whatever order its settin
 
 test('any other text is the name of a system', () => {
   for (const name of ['etcd/serializable', 'a@b', 'a@b=c', 'c++'])
-    expect(parseSystemName(name)).toMatchObject({ base: name, settings: {} });
+    expect(parseDesign(name)).toMatchObject({ system: name, settings: {} });
 });
 
 test('the settings include those that are drawn, and the mechanisms that are numbers or switches', () => {

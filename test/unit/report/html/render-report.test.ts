@@ -99,7 +99,7 @@ test('the table of guarantees counts the correct systems within their fault mode
   // model don't count.
   expect(cells).toContain('✕ violated in 1 of 4 runs, holds in 3 388 operations');
   expect(cells).toContain('✓ holds in 4 runs 480 acknowledged');
-  expect(cells).toContain('○ vacuous in 4 runs nothing liveness');
+  expect(cells).toContain('○ vacuous in 4 runs nothing nobody asked on a minority side liveness');
 });
 
 test('an index of runs with an injected bug alone has no table of guarantees, and counts nothing that was not run', () => {
@@ -110,9 +110,9 @@ test('an index of runs with an injected bug alone has no table of guarantees, an
 
 test('the index opens with the verdict on the CAP choices, unless a guarantee was violated', () => {
   const opening = (index: string) => textOf(between(index, '<h1 class="sentence">', '<p class="lead">')).trim();
-  expect(opening(page('index.html'))).toBe('1 of 6 runs within the fault model violated a guarantee.');
+  expect(opening(page('index.html'))).toBe('1 of 6 runs within the fault model violated a guarantee. The claim of dynamo was only partly tested.');
   // These runs tested no choice.
-  expect(opening(indexOf(RESULTS.slice(0, 5)))).toBe('No guarantee was violated in 5 runs within the fault model.');
+  expect(opening(indexOf(RESULTS.slice(0, 5)))).toBe('No guarantee was violated in 5 runs within the fault model. The claim of spanner and dynamo was only partly tested.');
   const guarantees = [
     { name: 'linearizable-registers', verdict: { verdict: 'holds', exercised: { operations: 97 } } },
     { name: 'minority-refuses', verdict: { verdict: 'holds', exercised: { minorityOperations: 9 } } },
@@ -144,15 +144,15 @@ test('trade-offs are shown with and without faults, and a small sample has no pe
   expect(rowsOf(table)[1]?.slice(0, 3)).toEqual(['resurrected items', '7.3 % 6 of 82', '1 of 2']);
 });
 
-test('availability counts the runs with faults of the correct systems, on each side of a partition', () => {
+test('availability counts the runs of the correct systems, on each side of a partition', () => {
   const results = [...RESULTS, sampleResult({ preset: 'none', faults: [], seed: 9 })];
   const rowsIn = (html: string) => rowsOf(between(html, '<table class="cost stacked">', '</table>')).slice(1);
   const rows = ['spanner', 'dynamo'].flatMap((name) => rowsIn(systemOf(name, results)));
   expect(rows.map((row) => row.join(' | '))).toEqual([
-    'spanner CP ✕ violated | 0 % 0 of 60 | 0 of 20 | 90.0 % 72 of 80 | 2 ms p99 16 ms | 4.1 ms n = 72 | none 0 in 724 answers | 420 ms | 90.5 % 724 of 800',
+    'spanner CP ✕ violated | 0 % 0 of 75 | 0 of 25 | 90.0 % 90 of 100 | 2 ms p99 16 ms | 4.1 ms n = 90 | none 0 in 905 answers | 420 ms | 90.5 % 905 of 1,000',
     'dynamo AP | 100 % 30 of 30 | 10 of 10 | 90.0 % 36 of 40 | 2 ms p99 16 ms | 4.1 ms n = 36 | stale reads 18 in 398 answers | no data | 99.5 % 398 of 400',
   ]);
-  expect(rowsIn(page('index.html'))).toEqual(rows);
+  expect(rowsIn(indexOf(results))).toEqual(rows);
 });
 
 test('the chart has a labelled bar for each system, with a length in proportion to its value', () => {
@@ -222,7 +222,7 @@ test('a guarantee without a result was not run, unless it has a result only when
   const guarantees = [...claim.guarantees, ...own.map((one) => ({ ...claim.guarantees[0]!, ...one }))];
   const rows = rowsOf(renderReport([{ ...facts, claim: { ...claim, guarantees } }], [sampleResult()], [])[0]!.html);
   const verdicts = own.map(({ name }) => rows.find(([title]) => title?.startsWith(name))?.[1]);
-  expect(verdicts).toEqual(['not run', 'never violated']);
+  expect(verdicts).toEqual(['○ vacuous in 0 runs', 'never violated']);
 });
 
 test('an empty report says so', () => {

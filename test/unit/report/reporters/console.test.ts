@@ -27,7 +27,7 @@ test('a failing campaign prints a summary and one run of each system, and counts
   const passing = { ...sampleSummary().systems[0]!, system: 'kafka', presets: ['a', 'b', 'c', 'd'] };
   const summary = { ...failed, systems: [passing, ...failed.systems], failures: [rare, frequent, withoutPage] };
   expect(reportOnConsole({ ...summary, canary: null, report: 'out/index.html' }).split('\n')).toEqual([
-    'kafka (CP): holds in 2 runs (seeds 1..2, 4 fault presets)',
+    'kafka (CP): partly tested in 2 runs (seeds 1..2, 4 fault presets); 4 of 5 guarantees held; not tested: minority-refuses',
     'spanner (CP): 3 of 4 runs failed (seeds 7..10, everything)',
     '  external-consistency violated in 3 runs',
     '',
@@ -127,8 +127,11 @@ test('a failure is followed by two lines of advice at most, and its own notes co
 
 test('only a cluster that may have a leader is told to print its elections', () => {
   const summary = sampleSummary();
-  const print = (cap: 'CP' | 'AP') =>
-    reportOnConsole({ ...summary, systems: [{ ...summary.systems[0]!, cap, isSilentCluster: true }] });
+  const system = summary.systems[0]!;
+  const print = (cap: 'CP' | 'AP') => {
+    const score = { ...system.score, choice: { ...system.score.choice!, cap } };
+    return reportOnConsole({ ...summary, systems: [{ ...system, score, isSilentCluster: true }] });
+  };
   expect(print('CP')).toContain('capcheck:elected');
   expect(print('AP')).not.toContain('capcheck:elected');
 });

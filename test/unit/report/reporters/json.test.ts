@@ -20,7 +20,16 @@ test('one document, without the per-system scores that follow from the settings'
   ]);
   expect(availabilityCost).toMatchObject({ operations: 800 });
   expect(tradeoffs).toEqual([]);
-  expect({ ...document, results: [result] }).toMatchInlineSnapshot(`
+  const { guarantees: claimed, ...entry } = document.tests[0]!;
+  expect(claimed).toHaveLength(5);
+  expect(claimed[0]).toEqual({
+    name: 'external-consistency',
+    verdict: 'violated',
+    scope: { text: 'the whole history', operations: null },
+    runs: { holds: 1, violated: 3, unknown: 0, vacuous: 0 },
+    testedBy: ['everything'],
+  });
+  expect({ ...document, tests: [entry], results: [result] }).toMatchInlineSnapshot(`
     {
       "broken": [
         {

@@ -43,6 +43,7 @@ test('one run that holds outranks vacuous ones, and exercise counts add up', () 
       verdict: 'holds',
       runs: { holds: 2, violated: 0, unknown: 0, vacuous: 1 },
       exercised: { reads: 7, writes: 4 },
+      testedBy: [],
       firstFailingSeed: undefined,
       anomalies: [],
       reason: undefined,

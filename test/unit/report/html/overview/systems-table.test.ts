@@ -33,11 +33,12 @@ function resultWith(verdicts: Readonly<Record<string, Verdict>>): RunResult {
 }
 
 test('a row has the company, the choice, and a cell for each property', () => {
-  const [, row] = rowsOf(tableOf([SYSTEM], [resultWith({ 'linearizable-registers': HOLDS })], []));
+  const refusals = { ...HOLDS, exercised: { minorityOperations: 12, refused: 12 } };
+  const [, row] = rowsOf(tableOf([SYSTEM], [resultWith({ 'linearizable-registers': HOLDS, 'minority-refuses': refusals })], []));
   expect(row?.slice(0, 7)).toEqual([
     'spanner Acme',
-    '○ vacuous CP inferred',
-    'given up 20 not served',
+    '◐ partly tested CP inferred',
+    'given up 12 of 12 requests on a minority side not served',
     '✓ holds for single keys',
     'not run for transactions',
     'not claimed',
@@ -47,9 +48,9 @@ test('a row has the company, the choice, and a cell for each property', () => {
 
 test.each([
   ['holds', '✓ holds', HOLDS],
-  ['is vacuous', '○ vacuous', VACUOUS],
+  ['is vacuous', '◐ partly tested', VACUOUS],
   ['is undecided', '? unknown', UNKNOWN],
-  ['was not checked', '○ vacuous', undefined],
+  ['was not checked', '◐ partly tested', undefined],
 ])('if one instance of a property holds and another %s, its cell says %s', (_, cell, refund) => {
   const claim = { ...SYSTEM.claim, guarantees: guaranteesNamed('exactly-once-charge', 'exactly-once-refund') };
   const result = resultWith({ 'exactly-once-charge': HOLDS, ...(refund && { 'exactly-once-refund': refund }) });

@@ -16,5 +16,5 @@ test('answers on the minority side of a CP system come with the reason why its v
     /minority side: 3 of \d+ writes.*\n +\(unlike the verdict, this counts rejections/,
   );
   expect(textWith(0, 'spanner')).not.toContain('unlike the verdict');
-  expect(textWith(3, 'dynamo')).not.toContain('minority side');
+  expect(textWith(3, 'dynamo')).not.toContain('all requests on a minority side');
 });
