@@ -181,5 +181,8 @@ test('a passing run creates no report, and a damaged one does not cost a failing
 test('a search that misses an open failure names it', async () => {
   const { capcheck } = project(BUGGY);
   await capcheck(SEARCH);
-  expect(await capcheck(BLIND)).toMatchObject({ code: 1, out: expect.stringMatching(/^earlier failure \S+: still failing/m) });
+  expect(await capcheck(BLIND)).toMatchObject({
+    code: 1,
+    out: expect.stringMatching(/^earlier failure \S+: still failing/m),
+  });
 });

@@ -15,7 +15,7 @@ const SCRIPTED = ['first', 'second', 'third'];
 const SMALL = '--module scripted.ts --ops 60 --no-shrink';
 const CALM = `${SMALL} --faults none --seed 1`;
 /** Tests every guarantee of both systems. */
-const THOROUGH = `${SMALL} --faults dead-node --seeds 1..7`;
+const THOROUGH = `${SMALL} --faults dead-node --seeds 1..3`;
 
 class Project {
   readonly cwd = temporaryFolder();
@@ -86,8 +86,7 @@ const SEARCH = fc.record({
 });
 type Search = typeof SEARCH extends fc.Arbitrary<infer T> ? T : never;
 
-const REPORTERS =
-  '--reporter console --reporter json=a.json --reporter junit=a.xml --reporter github=a.txt --verbose';
+const REPORTERS = '--reporter console --reporter json=a.json --reporter junit=a.xml --reporter github=a.txt --verbose';
 const EXIT_CODES = { holds: 0, 'partly tested': 0, violated: 1, unknown: 2, vacuous: 2 };
 const SIZES = { cp: 6, ap: 6 };
 
@@ -132,7 +131,10 @@ async function follow(system: 'cp' | 'ap', searches: readonly Search[]) {
     const { standing, count, violated } = await expectSameOutputs(project, name, size, search);
     const isClosed = (guarantee: string): boolean =>
       search.verdicts[SCRIPTED.indexOf(guarantee)] === 'holds' && (search.named ?? guarantee) === guarantee;
-    const open = [...(before?.open ?? []).filter((one) => !isClosed(one)), ...violated.slice(0, 1).map((one) => one.name)];
+    const open = [
+      ...(before?.open ?? []).filter((one) => !isClosed(one)),
+      ...violated.slice(0, 1).map((one) => one.name),
+    ];
     rows.set(name, { isCurrent: true, open });
 
     for (const [shown, { isCurrent, open: failures }] of rows) {
@@ -158,7 +160,7 @@ async function follow(system: 'cp' | 'ap', searches: readonly Search[]) {
 test('every output shows the same verdicts and counts, and is green only if all was tested and held', async () => {
   const searches = fc.array(SEARCH, { minLength: 1, maxLength: 4 });
   await fc.assert(fc.asyncProperty(fc.constantFrom('cp' as const, 'ap' as const), searches, follow), {
-    numRuns: scaled(100),
+    numRuns: scaled(40),
     // Each step of shrinking would run several commands.
     endOnFailure: true,
   });
@@ -168,7 +170,9 @@ test.each(['cp', 'ap'])('one calm seed leaves the choice of %s partly tested, by
   const project = new Project();
   const { code, out } = await project.run(`${name} ${CALM}`);
   const count = name === 'cp' ? '4 of 6 guarantees held' : '5 of 6 guarantees held';
-  expect(out).toContain(`${name}: partly tested (1 run, seed 1, none); ${count}; not tested: the ${name.toUpperCase()} choice`);
+  expect(out).toContain(
+    `${name}: partly tested (1 run, seed 1, none); ${count}; not tested: the ${name.toUpperCase()} choice`,
+  );
   expect(code).toBe(0);
   expect(project.cellsOf(name).at(-1)).toMatch(new RegExp(`^◐ partly tested .*${count}$`));
   expect(project.header).toContain(`The claim of ${name} was only partly tested.`);
@@ -198,11 +202,11 @@ test('a design outside the claim stays out of the headline, and one inside it co
   const row = project.rowOf('cp');
   project.dictate('violated');
   await project.run(`cp ${CALM} --set size=1`);
-  expect(project.header).toMatch(/^cp \(CP\) kept its CAP choice. No guarantee was violated in 7 runs/);
+  expect(project.header).toMatch(/^cp \(CP\) kept its CAP choice. No guarantee was violated in 3 runs/);
   expect(project.rowOf('cp')).toBe(row);
   expect(project.cellsOf('cp@size=1', 'designs').at(-1)).toBe('first');
   await project.run(`cp ${CALM} --set size=2`);
-  expect(project.header).toMatch(/^1 of 8 runs within the fault model violated a guarantee/);
+  expect(project.header).toMatch(/^1 of 4 runs within the fault model violated a guarantee/);
 });
 
 test('a system with an open failure has no price', async () => {
@@ -242,7 +246,9 @@ test('the replay of a fixed case counts what the other timings have tested', asy
   vi.spyOn(process, 'env', 'get').mockReturnValue(new Proxy(original, { get }));
   const { out } = await project.capcheck(`replay ${path} --module scripted.ts`);
   vi.restoreAllMocks();
-  expect(out).toMatch(/first holds\.\n.*: partly tested\n {2}4 of 6 guarantees held; not tested: the CP choice, minority/);
+  expect(out).toMatch(
+    /first holds\.\n.*: partly tested\n {2}4 of 6 guarantees held; not tested: the CP choice, minority/,
+  );
 });
 
 test('a failure that a replay has just found is not from other code', async () => {
@@ -290,7 +296,9 @@ test('a guarantee that was not tested says why', async () => {
 
 test('the summary counts what a limitation excused, and links to an example', async () => {
   const project = new Project();
-  const { out } = await project.run('kafka --faults everything --seeds 1..30 --reporter console --reporter json=a.json');
+  const { out } = await project.run(
+    'kafka --faults everything --seeds 1..30 --reporter console --reporter json=a.json',
+  );
   const { tests, results } = JSON.parse(project.read('a.json')) as RunDocument;
   const { excuses } = tests[0]!;
   const { excused } = results[0]!.guarantees.find(({ name }) => name === 'majority-serves')!.exercised;

@@ -50,7 +50,9 @@ describe('capcheck tour', () => {
   });
 
   test('ends with a table without blank cells', () => {
-    expect(toured.out).toMatch(/^spanner +CP +given up +holds for single +holds for +no payments .*\n +keys +transactions$/m);
+    expect(toured.out).toMatch(
+      /^spanner +CP +given up +holds for single +holds for +no payments .*\n +keys +transactions$/m,
+    );
     expect(toured.out).toMatch(/^evcache +AP +holds for reads +given up /m);
     for (const { name, claim } of SYSTEMS) {
       const cells = new RegExp(`^${name} +${claim.cap} .*`, 'm').exec(toured.out)![0].split(/  +/);

@@ -110,9 +110,13 @@ test('an index of runs with an injected bug alone has no table of guarantees, an
 
 test('the index opens with the verdict on the CAP choices, unless a guarantee was violated', () => {
   const opening = (index: string) => textOf(between(index, '<h1 class="sentence">', '<p class="lead">')).trim();
-  expect(opening(page('index.html'))).toBe('1 of 6 runs within the fault model violated a guarantee. The claim of dynamo was only partly tested.');
+  expect(opening(page('index.html'))).toBe(
+    '1 of 6 runs within the fault model violated a guarantee. The claim of dynamo was only partly tested.',
+  );
   // These runs tested no choice.
-  expect(opening(indexOf(RESULTS.slice(0, 5)))).toBe('No guarantee was violated in 5 runs within the fault model. The claim of spanner and dynamo was only partly tested.');
+  expect(opening(indexOf(RESULTS.slice(0, 5)))).toBe(
+    'No guarantee was violated in 5 runs within the fault model. The claim of spanner and dynamo was only partly tested.',
+  );
   const guarantees = [
     { name: 'linearizable-registers', verdict: { verdict: 'holds', exercised: { operations: 97 } } },
     { name: 'minority-refuses', verdict: { verdict: 'holds', exercised: { minorityOperations: 9 } } },

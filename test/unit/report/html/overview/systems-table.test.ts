@@ -34,7 +34,9 @@ function resultWith(verdicts: Readonly<Record<string, Verdict>>): RunResult {
 
 test('a row has the company, the choice, and a cell for each property', () => {
   const refusals = { ...HOLDS, exercised: { minorityOperations: 12, refused: 12 } };
-  const [, row] = rowsOf(tableOf([SYSTEM], [resultWith({ 'linearizable-registers': HOLDS, 'minority-refuses': refusals })], []));
+  const [, row] = rowsOf(
+    tableOf([SYSTEM], [resultWith({ 'linearizable-registers': HOLDS, 'minority-refuses': refusals })], []),
+  );
   expect(row?.slice(0, 7)).toEqual([
     'spanner Acme',
     '◐ partly tested CP inferred',
