@@ -156,7 +156,7 @@ function describeChoice({ score }: SystemScore, system: System | undefined): str
   if (system === undefined || choice === undefined) return '';
   const { claim } = system;
   const measures = choice.measures.filter(({ cap }) => cap === choice.cap);
-  const only = choice.isNarrow ? ` for ${choice.scope}` : '';
+  const only = claim.capOnlyFor === undefined ? '' : ` for ${choice.scope}`;
   if (measures.every(({ requests }) => requests === 0)) return '';
   const bound = measures.flatMap(({ operations }) => operations);
   const weaknesses = describeWeaknesses(score.availabilityCost.outcomes ?? [], bound);
