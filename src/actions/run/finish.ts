@@ -44,6 +44,7 @@ import { adviseOnFileSystem } from '../../search/shrink/shrunk-from.ts';
 import { hasPassed } from '../../support/deadline.ts';
 import { refuseForeignFile } from '../../support/own-files.ts';
 import { prepareDirectory } from '../../support/prepare-directory.ts';
+import { ifStopped } from '../../support/stop.ts';
 import { keepingViolation, reportUnwritten } from '../keep-violation.ts';
 import { overviewRowOf, searchedRows } from '../overview/rows.ts';
 import { readEarlierCases } from '../overview/set-aside.ts';
@@ -256,8 +257,8 @@ async function keepExamples(
     if (isReportWanted !== true || terminal.signal.aborted || hasPassed(deadline)) break;
     const { keepExcused, keepPrice } = await import('../overview/examples.ts');
     const system = systemNamed(systems, name);
-    await keepExcused(system, results, directory);
-    const price = score.price && (await keepPrice(system, results, directory, finished, terminal));
+    await keepExcused(system, results, directory).catch(ifStopped);
+    const price = score.price && (await keepPrice(system, results, directory, finished, terminal).catch(ifStopped));
     if (price !== undefined) prices.push(price);
   }
   return prices;

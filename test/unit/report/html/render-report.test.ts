@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import type { ClaimResult } from '../../../../src/checkers/core/claims/claim-result.ts';
 import type { Measured } from '../../../../src/report/html/report-view.ts';
 import { between, everyMatch, markupOf, rowsOf, textOf } from '../../../helpers/report/html.ts';
 import { renderReport } from '../../../helpers/report/rendered.ts';
@@ -121,7 +122,12 @@ test('the index opens with the verdict on the CAP choices, unless a guarantee wa
     { name: 'linearizable-registers', verdict: { verdict: 'holds', exercised: { operations: 97 } } },
     { name: 'minority-refuses', verdict: { verdict: 'holds', exercised: { minorityOperations: 9 } } },
   ] as const;
-  const results = [sampleResult({ claimResult: { ...sampleResult().claimResult, guarantees } })];
+  const withResults = (all: ClaimResult['guarantees']) => [
+    sampleResult({ claimResult: { ...sampleResult().claimResult, guarantees: all } }),
+  ];
+  expect(opening(indexOf(withResults(guarantees)))).toContain('only partly tested');
+  const others = sampleResult().claimResult.guarantees.filter(({ name }) => guarantees.every((one) => one.name !== name));
+  const results = withResults([...guarantees, ...others]);
   expect(opening(indexOf(results))).toContain('spanner (CP) kept its CAP choice.');
   expect(textOf(systemOf('spanner', results))).toContain(
     '9 requests on a minority side: none succeeded (small sample)',
