@@ -5,11 +5,11 @@ import { failedSummary, sampleGroup, sampleSummary } from '../../../helpers/camp
 
 test('a passing campaign prints only its scorecard', () => {
   expect(reportOnConsole(sampleSummary())).toMatchInlineSnapshot(`
-    "spanner (CP): holds (2 runs, seeds 1..2, everything)
+    "spanner (CP): partly tested (2 runs, seeds 1..2, everything); 4 of 5 guarantees held; not tested: minority-refuses
       external-consistency    holds in 2 runs    168 transactions, 122 real time orders
       linearizable-registers  holds in 2 runs    194 operations, 62 concurrent reads
       no-lost-commit          holds in 2 runs    240 acknowledged, 4 fail overs
-      minority-refuses        vacuous in 2 runs
+      minority-refuses        vacuous in 2 runs  nobody asked on a minority side
       liveness                holds in 2 runs    80 final operations
       availability: 362 of 400 operations answered, 28 refused, 10 unknown; cut-off clients were served again within 420 ms
       all requests on a minority side: 0 of 30 writes and 0 of 10 reads answered
@@ -52,7 +52,7 @@ test('verbose output has the summary, the scorecard and each kind of failure; a 
       external-consistency    violated in 3 of 4 runs, holds in 1  336 transactions, 61 real time orders
       linearizable-registers  holds in 1 run                       97 operations, 31 concurrent reads
       no-lost-commit          holds in 1 run                       120 acknowledged, 2 fail overs
-      minority-refuses        vacuous in 1 run
+      minority-refuses        vacuous in 1 run                     nobody asked on a minority side
       liveness                holds in 1 run                       40 final operations
       availability: 724 of 800 operations answered, 56 refused, 20 unknown; cut-off clients were served again within 420 ms
       all requests on a minority side: 0 of 60 writes and 0 of 20 reads answered

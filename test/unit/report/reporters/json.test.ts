@@ -139,11 +139,21 @@ test('one document, without the per-system scores that follow from the settings'
         "finished": 5,
         "planned": 10,
       },
+      "standing": "violated",
       "tests": [
         {
+          "design": {
+            "settings": {},
+            "system": "spanner",
+          },
+          "excuses": [],
           "expected": null,
           "name": "spanner",
-          "notTested": [],
+          "notTested": [
+            "minority-refuses",
+          ],
+          "outsideClaim": null,
+          "standing": "violated",
           "verdict": "violated",
         },
       ],

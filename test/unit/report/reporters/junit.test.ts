@@ -72,7 +72,7 @@ test('the schema check detects violations', () => {
 test('a passing campaign', () => {
   expect(reportAsJunit(sampleSummary())).toMatchInlineSnapshot(`
     "<?xml version="1.0" encoding="UTF-8"?>
-    <testsuites name="capcheck" tests="5" failures="0" errors="0" time="0">
+    <testsuites name="capcheck" tests="6" failures="0" errors="0" time="0">
       <testsuite name="spanner under everything" tests="5" failures="0" errors="0" skipped="1" time="0">
         <testcase classname="spanner under everything" name="external-consistency" time="0">
           <system-out>168 transactions, 122 real time orders</system-out>
@@ -88,6 +88,11 @@ test('a passing campaign', () => {
         </testcase>
         <testcase classname="spanner under everything" name="liveness" time="0">
           <system-out>80 final operations</system-out>
+        </testcase>
+      </testsuite>
+      <testsuite name="capcheck" tests="1" failures="0" errors="0" skipped="1" time="0">
+        <testcase classname="capcheck" name="spanner" time="0">
+          <skipped message="partly tested: 4 of 5 guarantees held; not tested: minority-refuses"/>
         </testcase>
       </testsuite>
     </testsuites>
