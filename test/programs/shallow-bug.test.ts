@@ -24,7 +24,9 @@ test('a search prints its verdict first, and then the command that leaves out th
   const [needs] = (JSON.parse(out) as RunDocument).faultNeeds;
   expect(needs).toMatchObject({ groups: [{ needs: ['power-loss'] }], whyUnknown: null });
   const without = await paste(cwd, needs!.leaveOut[0]!.command);
-  expect(without.output).toContain('holds (2 runs, seeds 1..2, default+-power-loss)');
+  expect(without.output).toContain('(2 runs, seeds 1..2, default+-power-loss)');
+  // Only the saved case fails.
+  expect(without.output).toMatch(/unique-ids +violated although it held in 2 runs[^]*still failing/);
 });
 
 test('without shrinking, the needs are not known', async () => {

@@ -13,8 +13,8 @@ async function perform(...argv: readonly string[]) {
 }
 
 test.each([
-  ['is vacuous', ['dynamo', '--faults', 'chaos-monkey', '--seed', '1'], 2],
-  ['holds without its choice', ['spanner', '--faults', 'none', '--seed', '1'], 0],
+  ['misses its AP choice', ['dynamo', '--faults', 'chaos-monkey', '--seed', '1'], 0],
+  ['misses its CP choice', ['spanner', '--faults', 'none', '--seed', '1'], 0],
 ])('the headline of a run that %s says what it does not test', async (_, argv, exitCode) => {
   const { code, headline } = await perform('replay', ...argv);
   expect(code).toBe(exitCode);
@@ -41,6 +41,6 @@ test('the case of a fixed bug gets no advice on how to search', async () => {
   const fixed = join(temporaryFolder(), 'fixed.json');
   writeFileSync(fixed, JSON.stringify({ ...stored, plan: { ...stored.plan, variant: null } }));
   const { code, out } = await perform('replay', fixed);
-  expect([code, out]).toEqual([0, expect.stringContaining('not tested: total-availability')]);
+  expect([code, out]).toEqual([0, expect.stringContaining('not tested: the AP choice, total-availability')]);
   expect(out).not.toMatch(/more seeds|--guarantee/);
 });

@@ -20,7 +20,7 @@ describe('a comparison of write quorums', () => {
     expect(compared.code).toBe(1);
     expect(compared.out).toContain('the same workloads and faults in 10 runs (long-partition and everything)');
     expect(compared.out).toMatch(/^writeQuorum=1 [^↑↓]* violated\nwriteQuorum=3 .* ms ↑ .* holds$/m);
-    expect(compared.out).toContain('The claim covers writeQuorum from 2 to 6, not 1.');
+    expect(compared.out).toContain('is outside the claim: the claim covers writeQuorum from 2 to 6, not 1.');
     expect(compared.out).toMatch(/writeQuorum=1 violated second-copy in \d+ runs:\n.*loss of one disk would lose it/);
   });
 
@@ -41,8 +41,8 @@ describe('a comparison of write quorums', () => {
   test('does not count its runs for the usual design, even when the report is rebuilt', async () => {
     expect((await runCliHere('report', out)).code).toBe(0);
     const index = readFileSync(join(out, 'index.html'), 'utf8');
-    const rows = rowsOf(between(index, '<tbody', '</tbody>'));
-    const verdictOf = (name: string) => rows.find(([title]) => title!.startsWith(`${name} `))!.at(-1);
+    const rows = rowsOf(index);
+    const verdictOf = (name: string) => rows.find(([title]) => title!.split(' ')[0] === name)!.join(' ');
     expect(verdictOf('dynamo')).not.toContain('violated');
     expect(verdictOf('dynamo@writeQuorum=1')).toContain('violated');
   });
