@@ -126,7 +126,9 @@ test('the index opens with the verdict on the CAP choices, unless a guarantee wa
     sampleResult({ claimResult: { ...sampleResult().claimResult, guarantees: all } }),
   ];
   expect(opening(indexOf(withResults(guarantees)))).toContain('only partly tested');
-  const others = sampleResult().claimResult.guarantees.filter(({ name }) => guarantees.every((one) => one.name !== name));
+  const others = sampleResult().claimResult.guarantees.filter(({ name }) =>
+    guarantees.every((one) => one.name !== name),
+  );
   const results = withResults([...guarantees, ...others]);
   expect(opening(indexOf(results))).toContain('spanner (CP) kept its CAP choice.');
   expect(textOf(systemOf('spanner', results))).toContain(
