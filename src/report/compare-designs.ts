@@ -3,7 +3,7 @@ import { type GuaranteeScore, type Score, scoreRuns } from '../checkers/core/cla
 import type { ClaimSummary } from '../checkers/core/claims/summary.ts';
 import { addCounts } from '../checkers/core/counts.ts';
 import type { Tradeoff } from '../checkers/core/guarantee.ts';
-import { assignmentsOf, designOf } from '../definition/systems/designs.ts';
+import { describeSettings, designOf } from '../definition/systems/designs.ts';
 import type { System } from '../definition/systems/system.ts';
 import { countOf, listText, words } from '../history/text/plain-text.ts';
 import type { CampaignSummary, KeptGroup } from '../search/campaign/summary.ts';
@@ -79,7 +79,7 @@ export function compareDesigns(
   const faults = listText([...new Set(paired[0]?.map(faultsName))]);
   const hasVariants = summary.systems.some(({ variant }) => variant !== null);
   const designs = summary.systems.map((one): ComparedDesign => ({
-    label: [...assignmentsOf(one.design), ...(hasVariants ? [`variant=${one.variant ?? 'none'}`] : [])].join(' '),
+    label: [...describeSettings(one.design), ...(hasVariants ? [`variant=${one.variant ?? 'none'}`] : [])].join(' '),
     outsideClaim: one.outsideClaim,
     score: one.score,
     violated: one.score.guarantees.filter(({ verdict }) => verdict === 'violated'),

@@ -104,13 +104,15 @@ function withDesign(system: System, changes: Partial<Design>): System {
 }
 
 /** Such as `readQuorum=1`, sorted. */
-export function assignmentsOf({ settings }: Design): readonly string[] {
+export function describeSettings({ settings }: Design): readonly string[] {
   const assignments = Object.entries(settings).map(([name, value]) => `${name}=${value}`);
   return assignments.sort();
 }
 
-export function formatDesign(design: Design): string {
-  return [design.system, ...assignmentsOf(design)].join('@') + (design.price === undefined ? '' : `+${design.price}`);
+function formatDesign(design: Design): string {
+  return (
+    [design.system, ...describeSettings(design)].join('@') + (design.price === undefined ? '' : `+${design.price}`)
+  );
 }
 
 /** The name of the system that pays a price. Any other name stays as it is. */

@@ -8,7 +8,7 @@ import { sampleSeedResult, SPANNER, SPLIT_BRAIN, violatedResult } from './sample
 const HOLDING = [sampleSeedResult({ seed: 1 }), sampleSeedResult({ seed: 2 })];
 
 /** The summary of a score, for a CP claim with just the guarantees that it has checked. */
-export function sampleClaimSummary(score: Score): ClaimSummary {
+function sampleClaimSummary(score: Score): ClaimSummary {
   return summarizeClaim({ cap: 'CP', guarantees: [], tradeoffs: [] }, score, withoutClaim(score));
 }
 

@@ -19,7 +19,7 @@ import { type GuaranteeScore, type Score, type ScoredRun, scoreRuns } from './sc
 export type Standing = VerdictKind | 'partly tested';
 
 /** What a verdict is about. */
-export interface Scope {
+export interface VerdictScope {
   /** Follows "for", as in `eventually consistent reads`. */
   readonly text: string;
   /** The names of the operations; null if the guarantee doesn't declare them. */
@@ -28,7 +28,7 @@ export interface Scope {
 
 /** A guarantee that no run checked is vacuous, in zero runs. */
 export interface GuaranteeSummary extends GuaranteeScore {
-  readonly scope: Scope;
+  readonly scope: VerdictScope;
 }
 
 /** A verdict on some guarantees. */
@@ -203,7 +203,7 @@ function summarizeGuarantees(
   });
 }
 
-function scopeOf(guarantee: Guarantee | undefined, measure: ChoiceMeasure | undefined): Scope {
+function scopeOf(guarantee: Guarantee | undefined, measure: ChoiceMeasure | undefined): VerdictScope {
   if (measure !== undefined) return { text: measure.scope, operations: measure.operations };
   const { choice, property, mentions = null } = guarantee ?? {};
   if (choice !== undefined) return { text: `requests ${choice.situation}`, operations: null };
