@@ -81,11 +81,11 @@ describe.skipIf(!HAS_CHROMIUM)(`the playground without the site (skipped where t
 
   test('has the notes of the command about a run', async () => {
     const { out } = await runCliHere(
-      ...'replay dynamo --faults everything --seed 1 --ops 1 --out'.split(' '),
+      ...'replay evcache --faults everything --seed 1 --ops 1 --out'.split(' '),
       temporaryFolder(),
     );
     const notes = out.match(/note: .*/g)!;
-    await open('#system=dynamo&faults=everything&seed=1&ops=1');
+    await open('#system=evcache&faults=everything&seed=1&ops=1');
     expect(await page.locator('.note').allInnerTexts()).toEqual(expect.arrayContaining(notes));
   });
 

@@ -11,10 +11,13 @@ import { temporaryFolder } from '../helpers/temporary-folder.ts';
 const PLAYGROUND = '/playground.html';
 const FIXTURES = 'test/fixtures/histories';
 
+/** A single run need not test every guarantee. */
+const PASSED = /^(holds|partly tested)$/;
+
 /** The verdict of the job that the last action has started. */
 async function verdictOn(page: Page): Promise<string | undefined> {
   const shown = await page.locator('.summary .verdict, .error').innerText();
-  return shown.replace(/^\S (?=\w+$)/, '');
+  return shown.replace(/^\S (?=[\w ]+$)/, '');
 }
 
 /** Follows a link without loading the page again. */
@@ -35,7 +38,7 @@ async function commandOn(page: Page): Promise<string[]> {
 
 async function expectSameRun(page: Page, command: readonly string[]): Promise<void> {
   const { out, err } = await runCliHere(...command, '--json');
-  const shown = { verdict: await verdictOn(page), digest: await page.locator('.digest').innerText(), isSameRun: true };
+  const shown = { standing: await verdictOn(page), digest: await page.locator('.digest').innerText(), isSameRun: true };
   expect(JSON.parse(out || JSON.stringify(err)), command.join(' ')).toMatchObject(shown);
 }
 
@@ -49,11 +52,11 @@ describeSite('the playground', (open) => {
     await reportOn(page).locator('#pin-place details').first().waitFor();
 
     await press(page, 'Clear all');
-    expect(await verdictOn(page)).toBe('holds');
+    expect(await verdictOn(page)).toBe('partly tested');
     await press(page, 'Reset');
     expect(await verdictOn(page)).toBe('violated');
     await page.getByLabel('Variant').selectOption('');
-    expect(await verdictOn(page)).toBe('holds');
+    expect(await verdictOn(page)).toMatch(PASSED);
   });
 
   test('gives the digest and the verdict of the command, for every system', async () => {
@@ -106,7 +109,7 @@ describeSite('the playground', (open) => {
     await press(page, 'Cancel');
     await page.getByText('Cancelled').waitFor();
     await page.getByLabel('System').selectOption('synod');
-    expect(await verdictOn(page)).toBe('holds');
+    expect(await verdictOn(page)).toMatch(PASSED);
   });
 
   test('copies the link of its run after a click on its own entry in the menu', async () => {
