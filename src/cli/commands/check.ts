@@ -74,7 +74,7 @@ export const CHECK: CommandDefinition = {
         const code = await checkFiles(jobs, { ...options, threads: flags.workers, redactor }, terminal, input);
         for (const { file } of code === exitCodeOf('unknown') ? jobs.filter((job) => job.doubts().length > 0) : [])
           for (const line of await advise(file, options, readings.get(file)))
-            (options.json ? terminal.err : terminal.out)(`${line}\n`);
+            (options.json ? terminal.err : terminal.out)(`${redactor?.learn(line).redact(line) ?? line}\n`);
         return code;
       } catch (error) {
         if (!(error instanceof HistoryError) || error.place.file === undefined) throw error;

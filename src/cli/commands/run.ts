@@ -47,7 +47,6 @@ export const RUN_NAMES: readonly OptionName[] = [
   ...optionNames(PLAN_OPTIONS),
   ...optionNames(SEED_OPTIONS),
   ...optionNames(CODE_OPTIONS),
-  'env',
   ...optionNames(TEST_OPTIONS),
   ...optionNames(SEARCH_OPTIONS),
   ...optionNames(CAMPAIGN_OPTIONS),

@@ -41,7 +41,6 @@ export type TypedFlags = { readonly [Name in OptionName]?: Typed };
 /** The flags that name, change or define a test. */
 export const TEST_NAMES: readonly OptionName[] = [
   ...optionNames(CODE_OPTIONS),
-  'env',
   ...optionNames(TEST_OPTIONS),
   ...optionNames(PROGRAM_OPTIONS),
 ];

@@ -25,6 +25,17 @@ export const CODE_OPTIONS = {
       '--bin <path>',
       "a program that speaks Maelstrom's protocol: an executable, a script, a .wasm file or a Go package folder; put its arguments after --",
     ),
+    env: repeated(
+      value(
+        '--env <name=value>',
+        'an environment variable for the program; with --bin, a name alone passes that of your shell (repeatable)',
+        (flag, given): readonly [name: string, value: string | undefined] => {
+          const match = /^([a-z_]\w*)(?:=(.*))?$/is.exec(given);
+          if (match === null) throw new UsageError(`${flag} must have the form NAME=VALUE; got "${given}".`);
+          return [match[1]!, match[2]];
+        },
+      ),
+    ),
   }),
 };
 

@@ -17,17 +17,6 @@ export const TOOL_OPTIONS = {
   }),
   schema: text('--schema <path>', 'an SQL file, or a folder of SQL migrations, that creates the tables'),
   migrate: repeated(text('--migrate <command>', 'a command line to run before the first start; can be repeated')),
-  env: repeated(
-    value(
-      '--env <name=value>',
-      'an environment variable for the program; with --bin, a name alone passes that of your shell (repeatable)',
-      (flag, given): readonly [name: string, value: string | undefined] => {
-        const match = /^([a-z_]\w*)(?:=(.*))?$/is.exec(given);
-        if (match === null) throw new UsageError(`${flag} must have the form NAME=VALUE; got "${given}".`);
-        return [match[1]!, match[2]];
-      },
-    ),
-  ),
   compare: text('--compare <dir>', 'add a comparison with the results in this directory to the overview'),
   doctor: toggle('--doctor', 'list the variants, and show how to install missing prerequisites'),
   goOverlay: text(

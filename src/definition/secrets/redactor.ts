@@ -26,6 +26,9 @@ const BLOCK = /^( *)(?! ).*[([{](?:\n\1 .*)+|-----BEGIN [A-Z ]*PRIVATE KEY-----(
 const NAME_COLUMN = /^(?:\(?(?:field|key)\)?|name|\w+_(?:name|key))$/;
 const VALUE_COLUMN = /^(?:value|item|member|\w+_value)$/;
 
+/** Advice such as `--map session_token=process` gives a column a meaning, not a value. */
+const MAPPING_FLAG = /--map (?:'[^']*'|\S+)/g;
+
 /** Marks the end of a truncated value. */
 const ELLIPSIS = '…';
 const PLACEHOLDER: RegExp = /redacted0[\da-z]{13}/;
@@ -129,7 +132,11 @@ export class Redactor {
 
   #findIn(text: string): readonly NamedValue[] {
     if (!mayNameSecret(text, this.#listed)) return findKeys(text);
-    return [...findNamedValues(text, (name) => isSensitive(name, this.#listed)), ...findKeys(text)];
+    const named = findNamedValues(text, (name) => isSensitive(name, this.#listed));
+    const flags = [...text.matchAll(MAPPING_FLAG)];
+    const isInFlag = ({ start }: NamedValue): boolean =>
+      flags.some(({ 0: flag, index }) => index < start && start < index + flag.length);
+    return [...named.filter((one) => !isInFlag(one)), ...findKeys(text)];
   }
 
   #isSecret(name: string, value: string, isNested = false): boolean {

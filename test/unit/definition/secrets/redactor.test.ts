@@ -137,6 +137,7 @@ test.each([
   'the token is expired; fencing token 1234567890; password was unchanged',
   'GET /session/17 /tokens/refresh-all?code=404',
   'mysql --port 3306 -p shop',
+  'try: npx capcheck check log.csv --map ts=time,session_token=value.owner',
   'POST /v1/payment_intents/pi_3MtwBwLkdIwHu7ix28a3tqPa/confirm as pi_3MtwBwLkdIwHu7ix28a3tqPa-retry-1',
   'order-0f8fad5b-d9cb-469f-a165-70867728950e user_9e107d9d372bb6826bd81d3542a419d6 job_01ARZ3NDEKTSV4RRFFQ69G5FAV',
   'at Object.getUserByIdAndOrganizationWithRetries (node_modules/aws-sdk/lib/EventListeners/RetryHandler.js)',
