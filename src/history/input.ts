@@ -238,21 +238,24 @@ function timeUnitOf(sample: readonly unknown[], format: Format, options: ReadOpt
   const { names, timeUnit, measuresTime = false } = options;
   const fields = [...(names?.fields ?? [])];
   const [column] = fields.find(([, ours]) => ['time', 'call', 'return'].includes(ours)) ?? [];
-  const stated = timeUnit ?? unitInName(column ?? '');
-  if (stated !== undefined) return [stated];
+  if (timeUnit !== undefined) return [timeUnit];
   // Times that equal the indices mean that the file has no times (see `History.hasTimes`).
   if (sample.every((record) => isPlainObject(record) && 'index' in record && record['time'] === record['index']))
     return ['ns'];
   const possible = possibleUnits(sample.flatMap((record) => timesOf(record, names)));
   if (possible === undefined) return ['ns'];
-  const [unit] = possible.units;
+  // A name is only a hint: nginx's `msec` is in seconds.
+  const named = unitInName(column ?? '');
+  const isFitting = named !== undefined && possible.units.includes(named);
+  const units = [...new Set([isFitting ? named : possible.units[0], ...possible.units, named ?? possible.units[0]])];
+  const unit = units[0]!;
   const isJepsens = possible.isConventional && column === undefined && format !== 'csv' && format !== 'logfmt';
   const text = `times are in ${UNIT_NAMES[unit]}`;
   const matters = measuresTime || fields.some(([, ours]) => DURATION_FIELDS.includes(ours));
-  if (!matters && possible.isConventional) return [unit];
-  if (!matters || isJepsens || possible.units.length === 1)
+  if (!matters && (possible.isConventional || isFitting)) return [unit];
+  if (!matters || isJepsens || units.length === 1)
     return [unit, unrivalled(`${text}; if not, set --time-unit`)];
-  const readings = possible.units.map((one) => ({
+  const readings = units.map((one) => ({
     flags: { timeUnit: one },
     condition: `times are in ${UNIT_NAMES[one]}`,
   }));

@@ -3,6 +3,7 @@ import { shownKind } from '../../checkers/core/implicit-guarantees.ts';
 import type { Anomaly, Violated } from '../../checkers/core/verdict.ts';
 import { type FaultInterval, faultIntervals } from '../../history/fault-intervals.ts';
 import { History } from '../../history/history.ts';
+import { clientOfRow } from '../../history/mapping/payment-rows.ts';
 import type { Operation } from '../../history/operation.generated.ts';
 import type { FoundOperations } from '../../history/read.ts';
 import { countOf, instantText, listText } from '../../history/text/plain-text.ts';
@@ -129,11 +130,13 @@ function circumstancesOf(
   const span =
     first === last ? `all ${at(first)}` : `the first ${at(first)}${isLastKnown ? `, the last ${at(last)}` : ''}`;
   const once = first === last ? at(first) : `between ${place(first)} and ${place(last)}`;
-  const clients = namesText(occurrences.map(({ operation }) => wording.client(operation.process)));
+  const names = occurrences.map(({ operation }) => wording.client(operation.process));
+  const areRows = occurrences.every(({ line }, i) => names[i] === clientOfRow(line));
+  const clients = areRows ? '' : `, by ${namesText(names)}`;
   const nodes = namesText(occurrences.flatMap(({ operation: { node } }) => (typeof node === 'string' ? [node] : [])));
   const start = occurrences.find(({ operation }) => operation.index === startOf(anomaly)) ?? first;
   return [
-    `${total > 1 ? `${countOf(total, 'occurrence')}, ${span}` : once}, by ${clients}${nodes && ` on ${nodes}`}`,
+    `${total > 1 ? `${countOf(total, 'occurrence')}, ${span}` : once}${clients}${nodes && ` on ${nodes}`}`,
     ...faultsAt(start.operation, events, isTimed),
   ];
 }

@@ -85,8 +85,9 @@ export function paymentGuarantees(design: PaymentDesign, hasProvider: boolean): 
   };
   const charges = ofCharges(exactlyOnce(listedOnce('charge', idOf, design)));
   if (design.rows !== undefined) {
-    const { name, anomalies, property } = charges;
-    const promise = 'No payment is charged more than once.';
+    const { name, property } = charges;
+    const anomalies = { ...charges.anomalies, ...ANOMALIES };
+    const promise = 'No payment is charged more than once, and no more is refunded than was charged.';
     const check = (history: History): Verdict => checkPaymentTable(history, design);
     return [{ name, promise, evidence: 'black-box', anomalies, property: property!, check }];
   }

@@ -1,9 +1,11 @@
 // Shows how a table or a log was understood, and the commands that read it. Each of them has been run.
-import { type HistoryError, show } from '../../history/history-error.ts';
+import { HistoryError } from '../../history/history-error.ts';
+import { unitInName, wordsOfName } from '../../history/mapping/durations.ts';
 import { flagOf } from '../../history/text/plain-text.ts';
 import type { Fields } from '../../history/text/values.ts';
-import { checkCommand, type CheckOptions } from './check-options.ts';
-import { type FileReadings, type FullReading, ROWS_SHOWN, verdictsIn } from './readings.ts';
+import { UsageError } from '../../support/errors.ts';
+import { checkCommand, type CheckOptions, type MissingBoundError, typedFlags } from './check-options.ts';
+import { fieldsText, type FileReadings, type FullReading, ROWS_SHOWN, verdictsIn } from './readings.ts';
 
 const MAX_COMMANDS = 6;
 
@@ -13,27 +15,69 @@ const DECLARATIONS = [
   ['oneChargePerOrder', 'no order is paid in equal instalments'],
 ] as const;
 
-/**
- * The lines to print after a refusal or a doubt.
- *
- * @param refusal undefined for a doubt
- */
+/** Adds the advice to the error with which a file was refused. */
+export async function withAdvice(readings: FileReadings, given: CheckOptions, error: HistoryError): Promise<Error> {
+  const { file } = error.place;
+  // A broken history in another format may be huge, so don't read it again in vain.
+  if (error.fix === undefined && (await readings.propose(given)).length === 0) return error;
+  const advice = await adviseOnFile(file!, readings, given, true);
+  const [likeliest] = await readings.complete(given);
+  const { map, rows } = likeliest!.options;
+  const isUnmapped = error.fix === undefined && (given.map ?? given.rows) === undefined && (map ?? rows) !== undefined;
+  if (!isUnmapped) return new HistoryError([error.problem, ...advice].join('\n'), error.place);
+  // What the reader stumbled over first means nothing to someone who has never seen our own format.
+  const names = new Set((await readings.sample(given)).flatMap(Object.keys));
+  const problem = `needs flags that say what its fields mean. It has ${[...names].join(', ')}`;
+  return new HistoryError([problem, ...advice].join('\n'), { file: file! });
+}
+
+/** The readings are tried with this bound, if the file states none. */
+const SOME_BOUND = '10s';
+
+/** Adds the commands that read a file, with the bound that a column states or a blank for it. */
+export async function withBoundAdvice(
+  file: string,
+  readings: FileReadings,
+  given: CheckOptions,
+  { flag, message }: MissingBoundError,
+): Promise<Error> {
+  const records = await readings.sample({ ...given, [flag]: SOME_BOUND });
+  const stated = flag === 'ttl' ? leaseIn(records) : undefined;
+  const options = { ...given, [flag]: stated?.bound ?? SOME_BOUND };
+  const advice = records.length === 0 ? [] : await adviseOnFile(file, readings, options, true);
+  if (advice.length === 0) return new UsageError(message);
+  if (stated !== undefined)
+    return new UsageError([`${message} The field ${stated.name} suggests ${stated.bound}.`, ...advice].join('\n'));
+  const blanked = advice.map((line) => line.replace(`${flagOf(flag)} ${SOME_BOUND}`, `${flagOf(flag)} DURATION`));
+  return new UsageError([`${message} Put it in place of DURATION below.`, ...blanked].join('\n'));
+}
+
+/** The one duration in a field such as `ttl_seconds`. */
+function leaseIn(records: readonly Fields[]): { readonly name: string; readonly bound: string } | undefined {
+  for (const name of new Set(records.flatMap(Object.keys))) {
+    if (!wordsOfName(name).some((word) => word === 'ttl' || word === 'lease')) continue;
+    const [cell, ...others] = new Set(records.flatMap((record) => record[name] ?? []));
+    const bound = `${String(cell)}${typeof cell === 'number' ? (unitInName(name) ?? '') : ''}`;
+    if (others.length === 0 && /^\d+m?s$/.test(bound)) return { name, bound };
+  }
+  return undefined;
+}
+
+/** The lines to print after a refusal or a doubt. */
 export async function adviseOnFile(
   file: string,
   readings: FileReadings,
   given: CheckOptions,
-  refusal?: HistoryError,
+  isRefused = false,
 ): Promise<readonly string[]> {
-  // A broken history in another format may be huge, so don't read it again in vain.
-  if (refusal !== undefined && refusal.fix === undefined && (await readings.propose(given)).length === 0) return [];
   const asGiven = await readings.attempt(given);
   const all: FullReading[] = [];
   for (const reading of await readings.complete(given)) all.push(await withDeclaration(readings, reading));
-  const working = all.filter(({ findings, options }) => findings !== undefined && options !== given);
+  const working = all.filter(({ findings, options }) => findings !== undefined && (isRefused || options !== given));
   const records = await readings.sample(given);
 
   const lines: string[] = [];
-  if (asGiven.rows.length > 0 && (refusal === undefined || working.length === 0))
+  if (asGiven.rows.length > 0 && (!isRefused || working.length === 0))
     lines.push('the first rows were read as:', ...indented(asGiven.rows));
   else if (working.length > 0)
     lines.push('with the flags below, the first rows are read as:', ...indented(working[0]!.rows));
@@ -56,7 +100,9 @@ export async function adviseOnFile(
   // If the likeliest reading fails, the user must not take another for the only one.
   const [likeliest] = all;
   if (likeliest!.findings === undefined && likeliest!.options !== given)
-    lines.push(`${when(likeliest!)}no flags make the file readable: ${likeliest!.problem}`);
+    lines.push(
+      `${when(likeliest!)}the closest flags are ${typedFlags(likeliest!.options).join(' ')}, but they end at: ${likeliest!.problem}`,
+    );
   return indented(lines);
 }
 
@@ -73,12 +119,6 @@ async function withDeclaration(readings: FileReadings, reading: FullReading): Pr
 
 function when({ conditions }: FullReading): string {
   return conditions.length === 0 ? '' : `if ${conditions.join(', and ')}, `;
-}
-
-function fieldsText(record: Fields): string {
-  return Object.entries(record)
-    .map(([name, content]) => `${name}: ${show(content ?? null)}`)
-    .join(', ');
 }
 
 function indented(lines: readonly string[]): readonly string[] {

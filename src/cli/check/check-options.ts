@@ -3,7 +3,7 @@ import { DATE_ORDERS } from '../../history/dates.ts';
 import { DURATION_FIELDS } from '../../history/mapping/durations.ts';
 import { FORMATS } from '../../history/formats/format.ts';
 import type { ReadOptions } from '../../history/input.ts';
-import { EXPECTED, FIELDS, IN_VALUE } from '../../history/mapping/mapping.ts';
+import { EXPECTED, FIELDS, IN_VALUE, JSON_FIELDS } from '../../history/mapping/mapping.ts';
 import { PAYMENT_ROWS } from '../../history/payment-names.ts';
 import { flagOf } from '../../history/text/plain-text.ts';
 import { UsageError } from '../../support/errors.ts';
@@ -120,7 +120,7 @@ export function parseReadOptions(given: CheckOptions): ReadOptions {
   const fields = map && parsePairs('--map', map, 'ts=time');
   for (const field of fields?.values() ?? [])
     if (!field.startsWith(IN_VALUE))
-      parseName('operation field', field, [...FIELDS, EXPECTED, ...DURATION_FIELDS, `${IN_VALUE}NAME`]);
+      parseName('operation field', field, [...FIELDS, EXPECTED, ...DURATION_FIELDS, ...JSON_FIELDS, `${IN_VALUE}NAME`]);
   const words = rename && parsePairs('--rename', rename, 'put=write');
   return {
     ...(format !== undefined && { format: parseName('format', format, FORMATS) }),
@@ -157,10 +157,23 @@ export function parsePairs(flag: string, given: readonly string[], example: stri
 
 /** The command line that checks a file with these flags. */
 export function checkCommand(file: string, options: CheckOptions): string {
-  const flags = Object.entries(options).flatMap(([name, given]) => {
+  return ['npx capcheck check', shellWord(file), ...typedFlags(options)].join(' ');
+}
+
+export function typedFlags(options: CheckOptions): readonly string[] {
+  return Object.entries(options).flatMap(([name, given]) => {
     const flag = flagOf(name);
     if (typeof given === 'boolean') return given ? flag : flag.replace('--', '--no-');
     return [given].flat().map((one) => quotedFlag(flag, one));
   });
-  return ['npx capcheck check', shellWord(file), ...flags].join(' ');
+}
+
+/** A workload lacks the flag that gives its bound. */
+export class MissingBoundError extends UsageError {
+  readonly flag: 'ttl' | 'maxStaleness';
+
+  constructor(workload: string, flag: MissingBoundError['flag'], expected: string) {
+    super(`${workload} requires ${flagOf(flag)}: ${expected}.`);
+    this.flag = flag;
+  }
 }

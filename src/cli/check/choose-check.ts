@@ -12,7 +12,7 @@ import { UsageError } from '../../support/errors.ts';
 import { parseName } from '../../support/unknown-name-error.ts';
 import { catalogueEntry, workloadNamed, type WorkloadOptions } from '../../workloads/catalogue/catalogue.ts';
 import type { LoadCatalog } from '../options/load-systems.ts';
-import { type CheckOptions, parseReadOptions, parseWorkloadOptions } from './check-options.ts';
+import { type CheckOptions, MissingBoundError, parseReadOptions, parseWorkloadOptions } from './check-options.ts';
 
 interface Context extends Pick<
   ReadOptions,
@@ -148,9 +148,9 @@ async function chooseSubject(flags: CheckOptions, load: LoadCatalog, loadSpec: C
 async function chooseWorkload(name: string, flags: CheckOptions): Promise<Subject> {
   const { options, hasKeys } = catalogueEntry(name);
   if (options.includes('maxStaleness') && flags.maxStaleness === undefined)
-    throw new UsageError(`${name} requires --max-staleness: a duration such as 500ms, or a number of versions.`);
+    throw new MissingBoundError(name, 'maxStaleness', 'a duration such as 500ms, or a number of versions');
   if (options.includes('ttlMillis') && flags.ttl === undefined)
-    throw new UsageError(`${name} requires --ttl: the duration of a lease, such as 10s.`);
+    throw new MissingBoundError(name, 'ttl', 'the duration of a lease, such as 10s');
   if (hasKeys === undefined) return { name: `workload ${name}`, options, create: (own) => workloadNamed(name, own) };
   // The reader handles --independent here, by moving the key of each `[key, value]` pair into the `key` field.
   return {

@@ -8,7 +8,10 @@ import { History } from '../../history/history.ts';
 import { type Fix, HistoryError, type MappingChoice, show } from '../../history/history-error.ts';
 import { firstRecords, FREE_FORMATS, inputOf, type OpenedSource, visitOperations } from '../../history/input.ts';
 import { fieldNamesOf } from '../../history/mapping/foreign-records.ts';
+import { wordOf } from '../../history/mapping/mapping.ts';
+import { clientOfRow } from '../../history/mapping/payment-rows.ts';
 import type { Operation } from '../../history/operation.generated.ts';
+import { statusOfWord } from '../../history/payment-names.ts';
 import { proposeMapping } from '../../history/proposals/propose.ts';
 import type { Fields } from '../../history/text/values.ts';
 import { UsageError } from '../../support/errors.ts';
@@ -99,7 +102,7 @@ export class FileReadings {
   ): Promise<readonly FullReading[]> {
     if (choice === undefined || this.#attempts.size >= MAX_ATTEMPTS) return this.complete(options);
     return this.under(options, choice, async (next, reading) =>
-      this.#followProposal(next, reading === choice.readings[0] ? rest : await this.propose(next)),
+      this.#followProposal(next, reading === choice.readings[0] && reading.flags.rows === undefined ? rest : await this.propose(next)),
     );
   }
 
@@ -192,8 +195,23 @@ function firstRows(operations: readonly Operation[], lines: readonly number[]): 
   return first.map((position) => {
     const { process, client = `client ${process}`, f, key, value } = operations[position]!;
     const end = operations.find((other, i) => i > position && other.process === process);
+    const line = lines[position]!;
+    if (client === clientOfRow(line)) return `line ${line}: ${f}(${fieldsText(value as Fields)}) → ${statusText(end!)}`;
     const call = `${f}(${value === null ? '' : show(value)})${key === undefined ? '' : ` on key ${show(key)}`}`;
     const outcome = end?.type === 'ok' ? `ok, ${show(end.value)}` : (end?.type ?? 'no completion');
-    return `line ${lines[position]}: ${String(client)}: ${call} → ${outcome}`;
+    return `line ${line}: ${String(client)}: ${call} → ${outcome}`;
   });
+}
+
+/** What became of the payment in a row. */
+function statusText({ type, value }: Operation): string {
+  if (type !== 'ok') return type === 'fail' ? 'failed' : 'unknown';
+  const word = wordOf((value as Fields)['status'] ?? 'succeeded');
+  return statusOfWord(word) ?? word;
+}
+
+export function fieldsText(record: Fields): string {
+  return Object.entries(record)
+    .map(([name, content]) => `${name}: ${show(content ?? null)}`)
+    .join(', ');
 }

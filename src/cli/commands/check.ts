@@ -13,7 +13,9 @@ import { HistoryError } from '../../history/history-error.ts';
 import { isEtcdReport, resolveHistoryPath, savedRunsIn } from '../../history/run-folder.ts';
 import { isRegularFile, openSource, STANDARD_INPUT } from '../../history/source.ts';
 import { exitCodeOf } from '../../report/terminal.ts';
-import type { CheckOptions } from '../check/check-options.ts';
+import { CATALOGUE } from '../../workloads/catalogue/catalogue.ts';
+import type * as Advice from '../check/advise.ts';
+import { type CheckOptions, MissingBoundError } from '../check/check-options.ts';
 import { isCustomSpec } from '../check/choose-check.ts';
 import { inferCheck } from '../check/infer-check.ts';
 import { openLiveInput } from '../check/open-input.ts';
@@ -28,7 +30,8 @@ import { refuseFlags } from '../options/table.ts';
 export const CHECK: CommandDefinition = {
   description:
     "Checks histories recorded by capcheck or other tools (JSON lines, JSON, CSV, EDN, Jepsen logs) against a workload's " +
-    "guarantees, a sequential specification, an isolation level, or a system's claim. With --out, writes an HTML report for each history.",
+    "guarantees, a sequential specification, an isolation level, or a system's claim. With --out, writes an HTML report for each history." +
+    `\n\nWorkloads: ${CATALOGUE.map(({ name }) => name).join(', ')}.`,
   argument: [
     '<file...>',
     'history files, or directories that contain a capcheck, Jepsen or Maelstrom run or an etcd robustness report; .gz files are ' +
@@ -67,19 +70,27 @@ export const CHECK: CommandDefinition = {
         let known: Promise<FileReadings | undefined> | undefined;
         readings.set(path, () => (known ??= readingsOf(path, load, input)));
         const environment = { inferred, input, readings: readings.get(path)!, loadSpec, onEarlyVerdict };
-        jobs.push(await prepareJob(path, options, load, environment));
+        try {
+          jobs.push(await prepareJob(path, options, load, environment));
+        } catch (error) {
+          if (!(error instanceof MissingBoundError)) throw error;
+          const advisor = await advisorOn(path, options, environment.readings);
+          throw (await advisor?.withBoundAdvice(path, advisor.readings, options, error)) ?? error;
+        }
       }
       if (paths.length > 1) refuseFlags(given, ['dot', 'visualize'], 'requires a single history');
       try {
         const code = await checkFiles(jobs, { ...options, threads: flags.workers, redactor }, terminal, input);
-        for (const { file } of code === exitCodeOf('unknown') ? jobs.filter((job) => job.doubts().length > 0) : [])
-          for (const line of await advise(file, options, readings.get(file)))
+        for (const { file } of code === exitCodeOf('unknown') ? jobs.filter((job) => job.doubts().length > 0) : []) {
+          const advisor = await advisorOn(file, options, readings.get(file));
+          for (const line of (await advisor?.adviseOnFile(file, advisor.readings, options)) ?? [])
             (options.json ? terminal.err : terminal.out)(`${redactor?.learn(line).redact(line) ?? line}\n`);
+        }
         return code;
       } catch (error) {
         if (!(error instanceof HistoryError) || error.place.file === undefined) throw error;
-        const advice = await advise(error.place.file, options, readings.get(error.place.file), error);
-        throw new HistoryError([error.problem, ...advice].join('\n'), error.place);
+        const advisor = await advisorOn(error.place.file, options, readings.get(error.place.file));
+        throw (await advisor?.withAdvice(advisor.readings, options, error)) ?? error;
       }
     });
     return checked.catch((error: unknown) => {
@@ -103,20 +114,17 @@ async function readingsOf(
   });
 }
 
-/** The advice on a file that was refused or doubted. It takes further passes, so a pipe or a growing file gets none. */
-async function advise(
+/** Loads what advises on a file that was refused or doubted. That takes further passes, so a pipe or a growing file gets none. */
+async function advisorOn(
   path: string,
   options: CheckOptions,
   readingsOfFile: (() => Promise<FileReadings | undefined>) | undefined,
-  refusal?: HistoryError,
-): Promise<readonly string[]> {
+): Promise<(typeof Advice & { readonly readings: FileReadings }) | undefined> {
   const { spec, isolation, workload, claim, maxStaleness, follow } = options;
   const isInferred = (spec ?? isolation ?? workload ?? claim ?? maxStaleness) === undefined;
-  if (isInferred || follow === true || path === STANDARD_INPUT || !isRegularFile(path)) return [];
+  if (isInferred || follow === true || path === STANDARD_INPUT || !isRegularFile(path)) return undefined;
   const readings = await readingsOfFile?.();
-  if (readings === undefined) return [];
-  const { adviseOnFile } = await import('../check/advise.ts');
-  return adviseOnFile(path, readings, options, refusal);
+  return readings && { ...(await import('../check/advise.ts')), readings };
 }
 
 /** Below this size, only a search can take long. */

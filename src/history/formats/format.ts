@@ -1,6 +1,7 @@
 import { HistoryError, locate } from '../history-error.ts';
 import type { FileMapping } from '../mapping/mapping.ts';
 import { notUtf8 } from './lines.ts';
+import { ALIGNED_TABLE, EXPORT_AS_CSV } from './table/aligned.ts';
 
 /** The file format of a history; docs/reference/histories.md describes each. */
 export type Format = (typeof FORMATS)[number];
@@ -68,6 +69,10 @@ const TABLE_HEAD_LENGTH = 4096;
 const LOGFMT =
   /^(?:[^\n,;\t|]*\n){0,5}(?:[^\n,;\t"{]|,\d{3}\b)*?(?:\b[a-z_][\w.]*=(?!=)(?:"[^"\n]*"|[^\s"]*)(?: +|\r?\n)){3}/i;
 
+/** The start of a line in the Common Log Format, as nginx and Apache write it. */
+export const ACCESS_LINE: RegExp =
+  /^(?<client>\S+) \S+ \S+ \[(?<time_local>[^\]]+)\] "(?<method>[A-Z]+) (?<path>[^\s?]+)(?:\?(?<query>\S*))? HTTP[^"]*" (?<status>\d{3}) \S+(?: "[^"]*" "[^"]*")?/;
+
 /** Exports that hold a history, but have no reader, and how to get one that has. */
 const OTHER_EXPORTS: readonly (readonly [start: RegExp, problem: string])[] = [
   [
@@ -79,8 +84,8 @@ const OTHER_EXPORTS: readonly (readonly [start: RegExp, problem: string])[] = [
     `is an HTTP archive (HAR). Put each request on a line with: jq -c '.log.entries[] | (.startedDateTime | (.[:19] + "Z" | fromdate) * 1000 + (.[20:23] | tonumber)) as $t | {call: $t, return: ($t + .time), f: .request.method, key: .request.url, value: .request.postData.text, result: .response.content.text, status: .response.status}' FILE`,
   ],
   [
-    /^(?:[^\n{]*\n){0,3}(?:[-+]+\+[-+]+|-+(?: +-+)+ *|[┌╭]─.*|-\[ RECORD 1 \][-+]*)\r?\n/,
-    `is an aligned table, as the shells of databases print it. Export it with: psql --csv -c 'SELECT …', or mysql --batch -e 'SELECT …'`,
+    /^(?:[^\n{]*\n){0,3}(?:-+(?: +-+)+ *|[┌╭]─.*|-\[ RECORD 1 \][-+]*)\r?\n/,
+    `is an aligned table without bars between its cells, which the shell may have cut or wrapped. ${EXPORT_AS_CSV}`,
   ],
   [
     /^(?:(?:--|\/\*|\\|SET |SELECT ).*\r?\n\s*)*(?:(?:CREATE|DROP) (?:TABLE|DATABASE|SCHEMA)|INSERT INTO|COPY \S+ \(|PRAGMA |-- \w+ (?:database )?dump)/,
@@ -120,6 +125,8 @@ export function detectFormat(head: Uint8Array): Format {
   const start = text.slice(0, TABLE_HEAD_LENGTH);
   const other = OTHER_EXPORTS.find(([pattern]) => pattern.test(start));
   if (other !== undefined) throw new HistoryError(other[1]);
+  if (ALIGNED_TABLE.test(start)) return 'csv';
+  if (ACCESS_LINE.test(start)) return 'logfmt';
   if (hasPreamble(text)) return 'jsonl';
   if (!/^[{(;]|\bjepsen\b/.test(start) && LOGFMT.test(start)) return 'logfmt';
   // A table may have any title, but these are the beginnings of other formats.
@@ -137,7 +144,7 @@ export function detectFormat(head: Uint8Array): Format {
   if (/^[rw] \d+ \d+\s/.test(text)) return 'awdit';
   if (OPERATION_START.test(text)) return 'jepsen-text';
   if (/\bjepsen\b/.test(text)) return 'jepsen-log';
-  throw new HistoryError(`unknown format; expected one of ${FORMATS.join(', ')}`);
+  throw new HistoryError(`unknown format; expected one of ${FORMATS.join(', ')}. Convert it to a table with a header, or to JSON lines, with a record for each call`);
 }
 
 /** Whether JSON lines follow after comments, or after the messages of a program that starts up. */

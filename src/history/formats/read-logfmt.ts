@@ -1,6 +1,6 @@
 // Reads lines of `key=value` pairs, as Go's slog, logrus and many hand-written log messages have them.
 import { parseDate } from '../dates.ts';
-import type { RecordSink, TableOptions } from './format.ts';
+import { ACCESS_LINE, type RecordSink, type TableOptions } from './format.ts';
 import { HistoryError } from '../history-error.ts';
 import { parseJson } from '../json/exact-json.ts';
 import { forEachLine } from './lines.ts';
@@ -16,9 +16,11 @@ export function readLogfmt(
   sink: RecordSink,
   options: TableOptions = {},
 ): Promise<void> {
-  return forEachLine(chunks, (text, line) => {
+  return forEachLine(chunks, (whole, line) => {
+    const access = ACCESS_LINE.exec(whole);
+    const text = whole.slice(access?.[0].length);
     const pairs = [...text.matchAll(PAIR)];
-    if (pairs.length === 0 || text.startsWith('#')) return options.onRemark?.(line);
+    if ((pairs.length === 0 && access === null) || text.startsWith('#')) return options.onRemark?.(line);
     const fields = new Map(pairs.map(([, name, value]) => [name!, valueOf(value!)]));
     if (fields.size < pairs.length) throw new HistoryError('has two fields of the same name', { line });
     const [prefix = '', date] = LEADING_DATE.exec(text) ?? [];
@@ -26,8 +28,22 @@ export function readLogfmt(
     // The words around the pairs may name the operation or its outcome.
     const message = text.slice(prefix.length).replace(PAIR, '').replace(LEVEL, '').trim();
     if (message !== '') fields.set(fields.has('msg') ? 'message' : 'msg', message);
+    if (access !== null) addRequest(fields, access.groups!);
     sink(Object.fromEntries(fields), line);
   });
+}
+
+const MONTHS = 'JanFebMarAprMayJunJulAugSepOctNovDec';
+
+/** Adds the fields with which a line of an access log begins. In such a log, a dash stands for nothing. */
+function addRequest(fields: Map<string, unknown>, { time_local: time, ...request }: Record<string, string>): void {
+  for (const [name, value] of fields) if (value === '-') fields.set(name, null);
+  const date = time!.replace(
+    /^(\d\d)\/(\w{3})\/(\d{4}):/,
+    (_, day: string, month: string, year: string) => `${year}-${MONTHS.indexOf(month) / 3 + 1}-${day} `,
+  );
+  for (const [name, text] of Object.entries<string | undefined>({ ...request, time_local: date }))
+    if (text !== undefined) fields.getOrInsert(name, valueOf(text));
 }
 
 const LEVEL = /^[\]\s-]*\[?(?:TRACE|DEBUG|INFO|WARN(?:ING)?|ERROR)\b[\]:\s-]*/;

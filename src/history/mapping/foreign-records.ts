@@ -104,10 +104,13 @@ export class ForeignRecords {
     this.outcomes = new RecordOutcomes(options, definiteErrors);
     this.#observer = observer;
     this.#sink = sink;
-    const ofRecords = [...(names.fields ?? [])].filter(([, ours]) => !PAYMENT_FIELDS.includes(ours));
+    // The status of a row may be that of its call, such as a timeout, so it is renamed before the outcome is read.
+    const isOfRow = (ours: string): boolean => ours === 'status' && options.rows !== undefined;
+    const fields = [...(names.fields ?? [])];
+    const ofRecords = fields.filter(([, ours]) => !PAYMENT_FIELDS.includes(ours) || isOfRow(ours));
     this.#names = { ...names, ...(names.fields && { fields: new Map(ofRecords) }) };
     this.#unused = new UnusedNames(this.#names, options.ignoreFields);
-    this.#payments = new PaymentRenamer(names.fields, names.words);
+    this.#payments = new PaymentRenamer(new Map(fields.filter(([, ours]) => !isOfRow(ours))), names.words);
     const duration = ofRecords.find(([, ours]) => DURATION_FIELDS.includes(ours));
     this.#duration = duration && new DurationField(...duration);
     this.#hasExpected = ofRecords.some(([, ours]) => ours === EXPECTED);
@@ -121,8 +124,9 @@ export class ForeignRecords {
     this.#hasRecords = true;
     if (isEtcdOperation(given)) return this.#etcd.push(given, line);
     let record = this.#rename(given);
-    const mayBeMessage = record['f'] === undefined && (given['msg'] ?? given['message']) !== undefined;
-    const isRow = this.#payments.isRow(record) || (this.#options.rows !== undefined && !mayBeMessage);
+    const { rows } = this.#options;
+    const hasMessage = (given['msg'] ?? given['message']) !== undefined;
+    const isRow = rows === undefined ? this.#payments.isRow(record) : !hasMessage || this.#payments.hasPayment(record);
     if (!isRow && isLogMessage(given, record, this.#hasOperations)) {
       this.#remark ??= { record, line };
       this.#observer?.addSkipped(given, line);
@@ -133,7 +137,7 @@ export class ForeignRecords {
     record = this.#interpret(given, record, isRow);
     if (isRow) {
       this.hasPaymentRows = this.#hasOperations = true;
-      return entriesOfRow(record, line).forEach((entry) => this.#sink(entry, line));
+      return entriesOfRow(record, line, rows).forEach((entry) => this.#sink(entry, line));
     }
     if (this.#duration !== undefined) return this.#pushWithDuration(record, line, this.#duration);
     if ('result' in record && !('call' in record)) record = asCompletion(record);

@@ -66,6 +66,11 @@ export const FIELDS: readonly string[] = [
 /** The target for the value that a `cas` compares with. A field of this name means nothing unless it is mapped. */
 export const EXPECTED = 'expected';
 
+/** Ends a target for a value or a result that a field holds as the text of JSON. */
+export const AS_JSON = '_json';
+
+export const JSON_FIELDS: readonly string[] = [`value${AS_JSON}`, `result${AS_JSON}`];
+
 /** Begins a target that is a field of the value, such as `value.amount`. */
 export const IN_VALUE = 'value.';
 

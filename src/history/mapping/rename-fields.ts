@@ -1,9 +1,11 @@
 // Applies the names of a mapping to a record.
 import { isPlainObject, setOwn } from '../canonical.ts';
 import { HistoryError } from '../history-error.ts';
+import { parseJson } from '../json/exact-json.ts';
 import { LIST_OF, PAYMENT_FIELDS, REPLY_FIELDS, STATUSES } from '../payment-names.ts';
 import type { Fields } from '../text/values.ts';
-import { FIELDS, FLAG_FIELDS, type ForeignNames, IN_VALUE, meaningOf, wordOf, yesOrNo } from './mapping.ts';
+import { AS_JSON, FIELDS, FLAG_FIELDS, type ForeignNames, IN_VALUE, JSON_FIELDS } from './mapping.ts';
+import { meaningOf, wordOf, yesOrNo } from './mapping.ts';
 
 /** @param fields maps each path, whose names are separated by dots, to its new name */
 export function renameFields(record: Fields, fields: ReadonlyMap<string, string>): Record<string, unknown> {
@@ -13,8 +15,10 @@ export function renameFields(record: Fields, fields: ReadonlyMap<string, string>
     if (rest !== undefined) setOwn(renamed, name, rest);
   }
   const parts: [name: string, value: unknown][] = [];
-  for (const [theirs, ours] of fields) {
-    const value = fieldAt(record, theirs);
+  for (const [theirs, target] of fields) {
+    const isJson = JSON_FIELDS.includes(target);
+    const ours = isJson ? target.replace(AS_JSON, '') : target;
+    const value = isJson ? fromJsonText(fieldAt(record, theirs)) : fieldAt(record, theirs);
     if (value === undefined) continue;
     // Of several columns that say yes or no, one that denies the success counts.
     if (FLAG_FIELDS.has(ours) && (renamed[ours] ?? null) !== null && yesOrNo(value) === FLAG_FIELDS.get(ours)) continue;
@@ -25,6 +29,16 @@ export function renameFields(record: Fields, fields: ReadonlyMap<string, string>
   if (parts.length > 0)
     renamed['value'] = { ...(isPlainObject(renamed['value']) && renamed['value']), ...Object.fromEntries(parts) };
   return renamed;
+}
+
+/** Leaves a cell that is not the text of JSON as it is, such as the reply `OK`. */
+export function fromJsonText(cell: unknown): unknown {
+  try {
+    return typeof cell === 'string' ? parseJson(cell) : cell;
+  } catch (error) {
+    if (error instanceof SyntaxError) return cell;
+    throw error;
+  }
 }
 
 /** A name may itself contain dots, as in OpenTelemetry's `db.key`. */
@@ -143,9 +157,12 @@ export class PaymentRenamer {
 
   /** Whether a record has the fields of a payment, but names no operation, as a row of a table of payments does. */
   isRow(record: Fields): boolean {
-    if ((record['f'] ?? record['value']) !== undefined) return false;
+    return (record['f'] ?? record['value']) === undefined && this.hasPayment(record);
+  }
+
+  hasPayment(record: Fields): boolean {
     return [...this.#ofFlatRecords].some(
-      ([theirs, ours]) => /^(?:amount|order|idempotencyKey)$/.test(ours) && theirs in record,
+      ([theirs, ours]) => /^(?:amount|order|idempotencyKey)$/.test(ours) && fieldAt(record, theirs) !== undefined,
     );
   }
 

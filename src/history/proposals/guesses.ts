@@ -4,15 +4,14 @@ import { assume, type ReaderGuess } from '../assumption.ts';
 import { type Fix, type MappingChoice, show } from '../history-error.ts';
 import type { ForeignRecords } from '../mapping/foreign-records.ts';
 import { FIELDS, type FileMapping, READS } from '../mapping/mapping.ts';
-import { FOUND_NOTHING } from '../mapping/record-outcomes.ts';
-
+import { FOUND_NOTHING, IN_RESULT } from '../mapping/record-outcomes.ts';
 import { flagOf } from '../text/plain-text.ts';
 import type { Fields } from '../text/values.ts';
 import { KINDS_OF_ROWS } from './payments.ts';
 import { ignoringColumns, isUnread, mapping, MAX_OUTCOMES, renaming } from './proposal.ts';
 import { proposeMapping } from './propose.ts';
 import { isStampedAtStart } from './times.ts';
-import { isTrouble, operationFor, usualField } from './vocabulary.ts';
+import { isRefusal, isTrouble, operationFor, usualField } from './vocabulary.ts';
 
 /** The first records show how the columns relate to each other. */
 const FIRST_RECORDS = 500;
@@ -112,7 +111,10 @@ function guessColumns({ records, fs }: RecordSample, given: FileMapping, isExpor
   const operations = [...fs].map(String);
   return proposeMapping(records, given, operations, isExport).flatMap(({ readings, asRead, isTie = false }) => {
     if (asRead !== undefined) return guessAmong(asRead.condition!, { readings });
-    const names = Object.keys(readings[0]!.flags.map ?? {}).filter((name) => isUnread(name) || name === 'client');
+    const { map = {} } = readings[0]!.flags;
+    // A row of a table of payments has no result, so a column of that name is unread.
+    const isOfRow = (name: string): boolean => name === 'result' && given.rows !== undefined;
+    const names = Object.keys(map).filter((name) => isUnread(name) || name === 'client' || isOfRow(name));
     if (names.length === 0) return [];
     const others = readings.filter(({ flags }) => flags.map !== undefined).map(withCondition);
     const text = `${names.length === 1 ? 'the field' : 'the fields'} ${names.map(show).join(' and ')} can be ignored`;
@@ -131,7 +133,7 @@ const MAX_SEPARATE_WORDS = 2;
 function guessWords(unsure: ReadonlyMap<string, 'failed' | 'not-found'>): readonly ReaderGuess[] {
   const groups = Map.groupBy(unsure.keys(), (word) => (unsure.size > MAX_SEPARATE_WORDS ? unsure.get(word) : word));
   return [...groups.values()].map((words) => {
-    const ended = `that ended with ${words.slice(0, MAX_SEPARATE_WORDS + 1).join(' or ')}`;
+    const ended = `that ended with ${words.slice(0, MAX_SEPARATE_WORDS + 1).join(' or ').replaceAll(IN_RESULT, '')}`;
     const as = (ours: string, condition: string): Fix =>
       renaming(
         words.map((word) => [word, ours]),
@@ -142,7 +144,7 @@ function guessWords(unsure: ReadonlyMap<string, 'failed' | 'not-found'>): readon
     const other = isRead
       ? as(FOUND_NOTHING, `a read ${ended} found no value`)
       : as('fail', `a call ${ended} had no effect`);
-    return guessAmong(asRead.condition!, { readings: isRead ? [other, asRead] : [asRead, other] });
+    return guessAmong(asRead.condition!, { readings: isRead || words.every(isRefusal) ? [other, asRead] : [asRead, other] });
   });
 }
 

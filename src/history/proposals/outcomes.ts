@@ -15,8 +15,11 @@ export function proposeOutcomes(proposal: RoleProposal): void {
     if (cells.length === 0 || (!isNamed && role !== undefined && role !== 'result') || /level|severity/i.test(name))
       continue;
     if (cells.every((cell) => yesOrNo(cell) !== undefined)) proposeFlag(proposal, name);
-    else if (speaksOfOutcomes(proposal, name))
-      proposal.add({ readings: [asOutcome(proposal, name), ...(role === 'type' ? [] : [ignoringColumns(name)])] });
+    else if (speaksOfOutcomes(proposal, name)) {
+      const words = cells.map(wordOf);
+      const isSure = role === 'type' || (words.some(isTrouble) && words.some((word) => /^ok$/i.test(word)));
+      proposal.add({ readings: [asOutcome(proposal, name), ...(isSure ? [] : [ignoringColumns(name)])] });
+    }
   }
   for (const field of OUTCOME_FIELDS) proposeWordsOf(proposal, proposal.nameOf(field), FLAG_FIELDS.has(field));
 }
@@ -68,6 +71,8 @@ export function mayBeOutcome(proposal: RoleProposal, name: string): boolean {
   if (cells.some((cell) => typeof cell === 'object')) return false;
   // A program returns 0 if all went well.
   if (cells.every(Number.isInteger)) return cells.includes(0) && cells.length > 1 && cells.length <= MAX_OUTCOMES;
+  // Words such as `api-1` and `api-2` are names.
+  if (cells.length > 1 && new Set(cells.map((cell) => wordOf(cell).replace(/\b\d\d?$/, ''))).size === 1) return false;
   if (isSparse(proposal, name)) return cells.every((cell) => typeof cell === 'string');
   return proposal.hasFewWords(name) && cells.length > 1 && cells.length < proposal.rows.length;
 }
@@ -173,7 +178,7 @@ function readingsOfWords(
       (word) => [prefix + word, hintOf(word) ?? (good.includes(word) ? 'ok' : 'failed')] as const,
     );
     const clauses = open.map((word) => `${word} is ${good.includes(word) ? 'a' : 'no'} success`);
-    if (prefix === IN_RESULT) clauses.unshift(`the result ${words.join(' or ')} says how the call ended`);
+    if (prefix === IN_RESULT) clauses.unshift(`${name} says how each call ended`);
     return renaming(pairs, clauses.length === 0 ? undefined : clauses.join(', '));
   });
 }

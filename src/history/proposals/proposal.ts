@@ -2,7 +2,7 @@
 import { isPlainObject } from '../canonical.ts';
 import { parseDate, withYearFirst } from '../dates.ts';
 import type { Fix, MappingChoice } from '../history-error.ts';
-import { FIELDS, type FileMapping, wordOf } from '../mapping/mapping.ts';
+import { AS_JSON, FIELDS, type FileMapping, wordOf } from '../mapping/mapping.ts';
 import type { Fields } from '../text/values.ts';
 import { usualField } from './vocabulary.ts';
 
@@ -65,7 +65,7 @@ export class RoleProposal {
   }
 
   fieldOf(name: string): string {
-    return this.#ignored.has(name) ? '' : (this.#fields.get(name) ?? name);
+    return this.#ignored.has(name) ? '' : (this.#fields.get(name)?.replace(AS_JSON, '') ?? name);
   }
 
   nameOf(field: string): string | undefined {

@@ -8,7 +8,7 @@ import { asOutcome, mayBeOutcome, proposeOutcomes, proposeResultWords, soundRows
 import { KINDS_OF_ROWS, proposePaymentFields, proposePaymentRows } from './payments.ts';
 import { ignoringColumns, isDate, mapping, MAX_OUTCOMES, renaming, RoleProposal } from './proposal.ts';
 import { proposeDurationUnit, proposeTimes, takesTurns } from './times.ts';
-import { proposeValues } from './values.ts';
+import { isCollection, proposeJsonTexts, proposeValues } from './values.ts';
 import { isCircumstance, operationFor, typeFor, usualField } from './vocabulary.ts';
 
 /**
@@ -25,8 +25,9 @@ export function proposeMapping(
 ): readonly MappingChoice[] {
   const isPayments = operations.includes('charge');
   const isBank = operations.includes('transfer');
+  const mayBeTable = isPayments && (given.rows !== undefined || !records.some(hasNestedPayment));
   const isWhole = (name: string): boolean =>
-    isPayments ||
+    (isPayments && !mayBeTable) ||
     isBank ||
     given.names?.fields?.has(name) === true ||
     given.ignoreFields?.includes(name) === true ||
@@ -39,11 +40,11 @@ export function proposeMapping(
 
   proposeOperations(proposal, isPayments ? ['charge', 'refund', 'list-charges', 'list-refunds'] : operations);
   const fs = proposal.distinct(proposal.nameOf('f')).map((word) => proposal.translate(word));
-  const hasValues = proposal.names.some((name) => proposal.cells(name).some(isPlainObject));
-  if (isPayments && (given.rows !== undefined || (!hasValues && !fs.some((f) => f.startsWith('list'))))) {
+  if (mayBeTable && (given.rows !== undefined || !fs.some((f) => f.startsWith('list')))) {
     proposePaymentFields(proposal);
+    // What the other columns mean depends on what a row is.
     if (given.rows === undefined) proposal.add(KINDS_OF_ROWS);
-    proposePaymentRows(proposal);
+    else proposePaymentRows(proposal);
     return proposal.choices;
   }
 
@@ -54,6 +55,7 @@ export function proposeMapping(
   if (isPayments) {
     proposal.choose('value', (name) => usualField(name) === 'value' && proposal.cells(name).some(isPlainObject));
     proposePaymentFields(proposal);
+    proposal.choose('id');
   } else if (isBank) {
     proposal.choose('value.amount', (name) => usualField(name) === 'amount');
     for (const field of ['value.from', 'value.to']) proposal.choose(field);
@@ -63,11 +65,17 @@ export function proposeMapping(
   if (!hasKeys) proposal.choose('key', (name) => usualField(name) === 'key' && proposal.distinct(name).length > 1);
   if (isPayments || isBank) proposeReplies(proposal);
   else proposeValues(proposal, operations);
+  proposeJsonTexts(proposal);
   proposeResultWords(proposal);
   proposeProcess(proposal);
   proposeDurationUnit(proposal);
   if (isExport) proposeRest(proposal, !hasKeys);
   return proposal.choices;
+}
+
+function hasNestedPayment(record: Fields): boolean {
+  const inner = Object.values(record).flat().filter(isPlainObject).flatMap(Object.keys);
+  return inner.some((name) => usualField(name) === 'amount');
 }
 
 /** Replaces an object that groups the fields of a call, such as `request: { op, key }`, by paths to these fields. */
@@ -210,7 +218,7 @@ function proposeReplies(proposal: RoleProposal): void {
   const field = proposal.hasInvocations ? 'value' : 'result';
   const name =
     proposal.free.find((one) => usualField(one) === 'result') ??
-    proposal.free.find((one) => proposal.cells(one).some((cell) => typeof cell === 'object'));
+    proposal.free.find((one) => proposal.cells(one).some(isCollection));
   if (name !== undefined && (field === 'value' || proposal.nameOf('result') === undefined))
     proposal.assign(name, field);
 }

@@ -1,6 +1,6 @@
 // Finds the columns that say when a call ran, and who made it.
-import { HistoryError } from '../history-error.ts';
-import { TimeParser } from '../mapping/clock.ts';
+import { type Fix, HistoryError } from '../history-error.ts';
+import { TimeParser, type TimeUnit } from '../mapping/clock.ts';
 import { DURATION_FIELDS, DURATION_UNITS, DurationField, type Span, statedDuration } from '../mapping/durations.ts';
 import { takeTurns, unitInName } from '../mapping/durations.ts';
 import type { FileMapping } from '../mapping/mapping.ts';
@@ -68,7 +68,7 @@ export function proposeTimes(proposal: RoleProposal): void {
     const cells = proposal.cells(name);
     if (cells.length === 0 || times.includes(name)) return false;
     const isNamed =
-      usualField(name) === 'duration' || (unitInName(name) !== undefined && !/ttl|timeout|lease/i.test(name));
+      usualField(name) === 'duration' || /^(?:rt|request_?time)$/i.test(name) || (unitInName(name) !== undefined && !/ttl|timeout|lease/i.test(name));
     return cells.every((cell) => statedDuration(cell) !== undefined || (isNamed && Number(cell) >= 0));
   });
   const [time] = times;
@@ -156,12 +156,20 @@ export function isStampedAtStart(records: readonly Fields[], given: FileMapping)
 /** Proposes the units in which the clients take turns, the largest first. */
 export function proposeDurationUnit(proposal: RoleProposal): void {
   const name = proposal.nameOf('duration');
-  if (name === undefined || unitInName(name) !== undefined) return;
+  if (name === undefined) return;
   if (proposal.cells(name).some((cell) => statedDuration(cell) !== undefined)) return;
   const process = proposal.nameOf('process') ?? '';
   const fitting = DURATION_UNITS.filter((unit) =>
     [true, false].some((isStart) => fitsTurns(proposal, process, isStart, `duration_${unit}`)),
   );
-  const units = fitting.length > 0 ? fitting : DURATION_UNITS;
-  proposal.add({ readings: units.map((unit) => mapping(name, `duration_${unit}`, `${name} is in ${unit}`)) });
+  const readingIn = (unit: TimeUnit): Fix => mapping(name, `duration_${unit}`, `${name} is in ${unit}`);
+  const named = unitInName(name);
+  if (named === undefined) return proposal.add({ readings: (fitting.length > 0 ? fitting : DURATION_UNITS).map(readingIn) });
+
+  // The unit in a name is in doubt if it makes a client's calls overlap, or most calls shorter than one such unit.
+  const cells = proposal.cells(name);
+  const isTiny = 2 * cells.filter((cell) => Number(cell) > 0 && Number(cell) < 1).length > cells.length;
+  const [rival] = fitting;
+  if (rival === undefined || rival === named || (fitting.some((unit) => unit === named) && !isTiny)) return;
+  proposal.add({ readings: [named, rival].map(readingIn), asRead: readingIn(named) });
 }

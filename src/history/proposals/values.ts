@@ -1,5 +1,7 @@
 // Finds the columns that hold what the calls sent and returned.
-import { EXPECTED, READS, UPDATES } from '../mapping/mapping.ts';
+import { isPlainObject } from '../canonical.ts';
+import { AS_JSON, EXPECTED, READS, UPDATES } from '../mapping/mapping.ts';
+import { fromJsonText } from '../mapping/rename-fields.ts';
 import type { Fields } from '../text/values.ts';
 import { soundRows } from './outcomes.ts';
 import { ignoringColumns, isDate, itemTexts, mapping, type RoleProposal } from './proposal.ts';
@@ -13,6 +15,28 @@ const MAX_RIVALS = 2;
 
 /** These differ for each call, as values do. */
 const TRACES = /trace|span|req(?:uest)?.?id|correlation|^(?:id|seq|row|n?o)$/i;
+
+/** A column of a database has one type, so its export may have lists and numbers as texts. */
+export function proposeJsonTexts(proposal: RoleProposal): void {
+  const names = proposal.names.filter((name) => /^(?:value|result)$/.test(proposal.fieldOf(name)));
+  const hasNumbers = names.some((name) => proposal.cells(name).some((cell) => typeof cell === 'number'));
+  for (const name of names.filter((one) => proposal.given.names?.fields?.has(one) !== true)) {
+    const cells = proposal.cells(name);
+    if (!cells.every((cell) => typeof cell === 'string')) continue;
+    const hasDigits = hasNumbers && cells.some((cell) => typeof fromJsonText(cell) === 'number');
+    if (!hasDigits && !cells.some(isCollection)) continue;
+    const field = proposal.fieldOf(name);
+    const asText = mapping(name, field, `${name} holds plain text`);
+    const readings = [mapping(name, field + AS_JSON, `${name} holds JSON as text`), asText];
+    proposal.add({ readings, ...(hasDigits && { asRead: asText }) });
+  }
+}
+
+/** Whether a cell is a list or an object, or the text of one. */
+export function isCollection(cell: unknown): boolean {
+  const value = typeof cell === 'string' && /^[[{]/.test(cell) ? fromJsonText(cell) : cell;
+  return typeof value === 'object';
+}
 
 /** Finds the column with the arguments of each update, and that with the results of each read. */
 export function proposeValues(proposal: RoleProposal, operations: readonly string[]): void {
@@ -47,7 +71,7 @@ export function proposeValues(proposal: RoleProposal, operations: readonly strin
       const theirs = itemsIn(other, others);
       return items.intersection(theirs).size / Math.max(1, Math.min(items.size, theirs.size));
     });
-    const hasLists = READS.test(f) && proposal.cells(name, own).some(Array.isArray);
+    const hasLists = READS.test(f) && proposal.cells(name, own).some((cell) => isCollection(cell) && !isPlainObject(cell));
     // A call that failed has no result, but it has its circumstances.
     const isAnswer = READS.test(f) && failed.length > 0 && proposal.cells(name, failed).length === 0;
     const isConstant = proposal.distinct(name).length === 1 && !isOfSome && !isNamed;

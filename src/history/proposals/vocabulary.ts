@@ -8,10 +8,12 @@ const AT = '(?:ed|d)?(?:at|on)?(?:time|timestamp|ts|utc)?(?:ns|us|ms|s|nanos|uni
 
 const UNIT = '(?:[mun]?s|[mun]?secs?|(?:milli|micro|nano)?seconds|millis|micros|nanos)?';
 
+const PROVIDER = 'psp|provider|gateway|processor|acquirer|stripe|external';
+
 /** Each pattern is for a whole name in lower case, without separators. The first that matches counts. */
 const USUAL_NAMES: readonly (readonly [field: string, pattern: string])[] = [
   ['f', 'op|operation|action|method|cmd|command|verb|func|function|fn|(?:op|operation)(?:name|type|kind)'],
-  ['type', 'event|eventtype|phase|kind|stage|outcome|.*(?:status|state)(?<!sqlstate)(?:code)?|responsecode'],
+  ['type', 'event|eventtype|phase|kind|stage|outcome|.*(?:status|state)(?<!sqlstate)(?:code)?|(?:response|result|grpc|http)code'],
   ['success', '(?:is|was)?(?:ok|success|successful|succeeded|paid|captured|settled|applied|committed|acked)'],
   ['failed', '(?:is|has|was)?(?:fail(?:ed|ure)|timed?out|errored|aborted|void(?:ed)?|declined|cancell?ed)(?:at|on)?'],
   ['refunded', '(?:is|amount)?refunded(?:at|on|date|amount)?(?:cents)?|refundamount'],
@@ -35,7 +37,7 @@ const USUAL_NAMES: readonly (readonly [field: string, pattern: string])[] = [
     '.*idem(?:potency|potence)?(?:key|token|id)?|(?:request|dedupe?)key|(?:merchant|payment)?ref(?:erence)?',
   ],
   ['order', '(?:order|invoice|booking|cart|checkout|purchase)(?:id|no|number|ref|reference)?'],
-  ['id', '(?:psp|provider|gateway)?(?:charge|payment|transaction|txn)id'],
+  ['id', `(?:${PROVIDER})?(?:charge|payment|paymentintent|transaction|txn)id|(?:${PROVIDER}).*(?:id|ref|reference)`],
   ['currency', 'currency(?:code)?|ccy'],
   ['account', '(?:account|customer|payer|user)(?:id)?'],
   ['amount', '(?:amount|total|sum|price|gross)(?:in)?(?:cents|minor|usd|eur)?|cents'],
@@ -47,7 +49,7 @@ const PATTERNS = USUAL_NAMES.map(([field, pattern]) => [field, new RegExp(`^(?:$
 export function isCircumstance(name: string): boolean {
   const last = wordsOfName(name).at(-1) ?? '';
   if (/^(?:seq|row|n|no|level|logger|name|v|msg|message)$/.test(errorName(name))) return true;
-  return /^(?:[ptu]?id|uuid|host|hostname|node|server|replica|region|zone|ms|attempt)$/.test(last);
+  return /^(?:[ptu]?id|uuid|host|hostname|node|server|replica|instance|pod|region|zone|ms|attempt)$/.test(last);
 }
 
 /** The field that a name usually stands for. */
@@ -69,7 +71,8 @@ const SYNONYMS: readonly (readonly string[])[] = [
   'dequeue lpop rpop blpop brpop pop consume receive recv take poll get',
   'release unlock',
   'acquire lock trylock',
-  'charge pay payment',
+  'charge pay payment sale capture purchase',
+  'refund refunded reversal',
   'txn transaction tx',
 ].map((line) => line.split(' '));
 
@@ -78,7 +81,7 @@ export function operationFor(word: string, operations: readonly string[]): strin
   const parts = wordsOfName(word);
   // In `kv.compare_and_set`, the longest ending counts. Otherwise the verb usually comes first.
   const endings = parts.slice(0, -1).map((_, i) => parts.slice(i).join(''));
-  for (const plain of [errorName(word), ...endings, ...(parts.length > 3 ? [] : parts)]) {
+  for (const plain of [errorName(word), ...endings, ...(parts.length > 3 ? parts.slice(0, 1) : parts)]) {
     const synonyms = SYNONYMS.filter((line) => line.includes(plain)).flatMap((line) => line.slice(0, 3));
     const found = operations.find((f) => errorName(f) === plain) ?? synonyms.find((f) => operations.includes(f));
     if (found !== undefined) return found;
@@ -88,7 +91,9 @@ export function operationFor(word: string, operations: readonly string[]): strin
 
 const NO_ANSWER = /^(?:err|error|exception|pending|noreply|noresponse|noanswer|unavail.*)$/;
 const REFUSAL =
-  /^(?:busy|held|taken|conten.*|mismatch|conflict|denied|reject.*|refus.*|abort.*|full|throttled|declin.*|expired|fail.*)$/;
+  /^(?:busy|held|taken|conten.*|mismatch|conflict|denied|reject.*|refus.*|full|throttled|declin.*|precondition|insufficient|deadlock|serializ.*)$/;
+const FAILURE = /^(?:abort.*|expired|fail.*)$/;
+const SUCCESS = /^(?:acquired|granted|released|unlocked|swapped|stored|written|enqueued|found|hit|approved)$/;
 const NOTHING_THERE = /^(?:empty|notfound|miss|missing|absent|nil|none)$/;
 
 /** What a word of a file probably says about a call. Undefined if it has no hint. */
@@ -98,7 +103,13 @@ export function likelyMeaning(word: string): WordMeaning | undefined {
   if (meaningOf(word) !== undefined) return meaningOf(word);
   if (has(NOTHING_THERE) || /not.?found/i.test(word)) return 'not-found';
   if (has(NO_ANSWER) || isUnanswered(word.replace(/\d/g, ''))) return 'info';
-  return has(REFUSAL) ? 'failed' : undefined;
+  if (has(REFUSAL) || has(FAILURE)) return 'failed';
+  return SUCCESS.test(errorName(word)) ? 'ok' : undefined;
+}
+
+/** Whether a word says why a server refused a call, which then most likely had no effect. */
+export function isRefusal(word: string): boolean {
+  return wordsOfName(word).some((part) => REFUSAL.test(part));
 }
 
 const MAX_WORD_LENGTH = 80;

@@ -134,9 +134,12 @@ function describeCharge(charge: Charge & { readonly currency?: unknown }): strin
   const { account, amount, currency } = charge;
   // The amounts of a recorded log need not be cents.
   const unit = currency ?? (amount === 1 ? 'cent' : Number.isInteger(amount) ? 'cents' : undefined);
-  return unit === undefined
-    ? phrase`charge ${nameOf(charge)} of ${amount} to ${account}`
-    : phrase`charge ${nameOf(charge)} of ${amount} ${unit} to ${account}`;
+  const what =
+    unit === undefined
+      ? phrase`charge ${nameOf(charge)} of ${amount}`
+      : phrase`charge ${nameOf(charge)} of ${amount} ${unit}`;
+  // A row of a table need not name an account.
+  return 'account' in charge ? `${what} ${phrase`to ${account}`}` : what;
 }
 
 /** A reply without the fields that repeat the request. */

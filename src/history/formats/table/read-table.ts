@@ -3,6 +3,7 @@ import { OUTCOME_FIELDS } from '../../mapping/mapping.ts';
 import type { RecordSink, TableOptions } from '../format.ts';
 import { HistoryError } from '../../history-error.ts';
 import { decodeText, rejectLongOperation } from '../lines.ts';
+import { withoutAlignment } from './aligned.ts';
 import { CellReader } from './cells.ts';
 import { findDialect, findHeader, type Header } from './layout.ts';
 import { RowSplitter, type TableCell } from './split-rows.ts';
@@ -26,7 +27,7 @@ export async function readTable(
   let header: Header | undefined;
   let rows: RowSplitter | undefined;
   let rest = '';
-  for await (const text of decodeText(chunks, () => rows?.line ?? 1)) {
+  for await (const text of withoutAlignment(decodeText(chunks, () => rows?.line ?? 1))) {
     const end = text.lastIndexOf(header?.newline ?? (text.includes('\n') ? '\n' : '\r')) + 1;
     if (end > 0) held.push(rest + text.slice(0, end));
     rest = end > 0 ? text.slice(end) : rest + text;
