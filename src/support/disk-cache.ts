@@ -5,7 +5,6 @@ import { deserialize, serialize } from 'node:v8';
 import { crc32 } from 'node:zlib';
 import { attempt } from './attempt.ts';
 import { optionalCacheFolder } from './build-cache.ts';
-import { memoized } from './memoized.ts';
 import { CODE_ROOT } from './package-files.ts';
 
 export interface CacheEntry {
@@ -20,8 +19,6 @@ export function hashOf(inputs: readonly string[]): string {
   return hash.digest('hex');
 }
 
-const compiledFolder = memoized(() => optionalCacheFolder('compiled'));
-
 /**
  * A cache entry for data derived from a file. It holds only the result for the latest inputs, so edits don't grow the
  * cache.
@@ -30,7 +27,7 @@ const compiledFolder = memoized(() => optionalCacheFolder('compiled'));
  * @param inputs the contents of everything that the result depends on
  */
 export function cacheEntry(file: string, kind: string, inputs: readonly string[]): CacheEntry {
-  const folder = compiledFolder();
+  const folder = optionalCacheFolder('compiled');
   if (folder === undefined) return { read: () => undefined, write: () => undefined };
   return cacheEntryAt(join(folder, hashOf([file, kind, CODE_ROOT.href, process.version])), inputs);
 }

@@ -21,7 +21,7 @@ function prepare(mode: number): { cache: string; module: string } {
 test('a compiled test file is kept where only its user can read it', async () => {
   const { cache, module } = prepare(0o755);
   await importFile(module);
-  expect(readdirSync(join(cache, 'user-files'))).toHaveLength(1);
+  expect(readdirSync(join(cache, 'compiled'))).toHaveLength(1);
   expect(statSync(cache).mode & 0o777).toBe(0o700);
 });
 

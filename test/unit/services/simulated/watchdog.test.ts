@@ -6,10 +6,12 @@ import { PROGRESS, REPLIES, SUPERVISED } from '../../../../src/services/simulate
 function giveUpSeconds(cpuShare: number, secondsPerEvent: number, isSupervised = false): number | undefined {
   const counters = new Int32Array(3);
   counters[SUPERVISED] = Number(isSupervised);
+  let waitedMillis = 0;
   let seconds = 0;
   const cpu = vi.spyOn(process, 'cpuUsage').mockImplementation(() => ({ user: 1e6 * cpuShare * seconds, system: 0 }));
   const wait = vi.spyOn(Atomics, 'wait').mockImplementation((_array, _index, _value, millis = Infinity) => {
-    seconds += millis / 1000;
+    waitedMillis += millis;
+    seconds = waitedMillis / 1000;
     counters[PROGRESS] = Math.floor(seconds / secondsPerEvent);
     counters[REPLIES] = Number(seconds >= 3600);
     return seconds >= 3600 ? 'ok' : 'timed-out';

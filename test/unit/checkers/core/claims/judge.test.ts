@@ -27,7 +27,7 @@ function judge(guarantees: readonly Guarantee[], preset: string, scope: SearchSc
     const { claimResult } = simulatePlan(system, drawPlan(system, { seed, preset, operations: 100 })).result;
     return { seed, claimResult: scope.named ? narrowResult(claimResult, scope.named) : claimResult };
   });
-  const { verdict, notTested = [] } = judgeScore(system.claim, scoreRuns(runs), scope);
+  const { verdict, notTested } = judgeScore(system.claim, scoreRuns(runs), scope);
   return [verdict, ...notTested].join(', ');
 }
 
