@@ -253,8 +253,7 @@ function timeUnitOf(sample: readonly unknown[], format: Format, options: ReadOpt
   const text = `times are in ${UNIT_NAMES[unit]}`;
   const matters = measuresTime || fields.some(([, ours]) => DURATION_FIELDS.includes(ours));
   if (!matters && (possible.isConventional || isFitting)) return [unit];
-  if (!matters || isJepsens || units.length === 1)
-    return [unit, unrivalled(`${text}; if not, set --time-unit`)];
+  if (!matters || isJepsens || units.length === 1) return [unit, unrivalled(`${text}; if not, set --time-unit`)];
   const readings = units.map((one) => ({
     flags: { timeUnit: one },
     condition: `times are in ${UNIT_NAMES[one]}`,

@@ -96,10 +96,16 @@ export function readLeaseRequests(history: History): { requests: readonly LeaseR
   let latest = -Infinity;
   const times = new Map(history.operations.map((entry) => [entry, (latest = Math.max(latest, entry.time))]));
   const lastOwners = new Map<unknown, Owner | null>();
+  const firstProcesses = new Map<string, unknown>();
+  // After an unknown outcome, a client goes on as another process, and so as another owner.
+  const ownerOf = ({ client, process }: Operation): string => {
+    if (typeof client !== 'string') return `process ${process}`;
+    return firstProcesses.getOrInsert(client, process) === process ? client : `${client} as process ${process}`;
+  };
   const requests = calls.flatMap((call, i): LeaseRequest[] => {
     const { process } = call.invoke;
     const { owner: named, token, ttlMillis } = given[i]!;
-    const owner = namesOwners ? (named ?? lastOwners.get(process) ?? null) : `process ${process}`;
+    const owner = namesOwners ? (named ?? lastOwners.get(process) ?? null) : ownerOf(call.invoke);
     lastOwners.set(process, owner);
     if (call.outcome === 'fail') return [];
     if (owner === null && isGrant(call))

@@ -264,7 +264,8 @@ function haveSameTerms(charge: Row, refund: Row): boolean {
 
 function whyUntested(rows: readonly Row[], design: PaymentDesign): string | undefined {
   const made = rows.filter(isMade);
-  const hasIds = rows.some(({ payment }) => isName(payment['id'])) && made.every(({ payment }) => isName(payment['id']));
+  const hasIds =
+    rows.some(({ payment }) => isName(payment['id'])) && made.every(({ payment }) => isName(payment['id']));
   if (design.rows === 'requests' && rows.length > 0 && !hasIds)
     return 'the requests lack the ids of their charges, so a second charge would look like a repeated reply. Map that column to id';
   if (made.every(({ isRefund }) => isRefund)) return 'no row is a payment that was made';

@@ -1,10 +1,17 @@
 // Shows how a table or a log was understood, and the commands that read it. Each of them has been run.
 import { HistoryError } from '../../history/history-error.ts';
 import { unitInName, wordsOfName } from '../../history/mapping/durations.ts';
+import { clientsTakeTurns } from '../../history/proposals/times.ts';
 import { flagOf } from '../../history/text/plain-text.ts';
 import type { Fields } from '../../history/text/values.ts';
 import { UsageError } from '../../support/errors.ts';
-import { checkCommand, type CheckOptions, type MissingBoundError, typedFlags } from './check-options.ts';
+import {
+  checkCommand,
+  type CheckOptions,
+  type MissingBoundError,
+  parseReadOptions,
+  typedFlags,
+} from './check-options.ts';
 import { fieldsText, type FileReadings, type FullReading, ROWS_SHOWN, verdictsIn } from './readings.ts';
 
 const MAX_COMMANDS = 6;
@@ -22,8 +29,9 @@ export async function withAdvice(readings: FileReadings, given: CheckOptions, er
   if (error.fix === undefined && (await readings.propose(given)).length === 0) return error;
   const advice = await adviseOnFile(file!, readings, given, true);
   const [likeliest] = await readings.complete(given);
-  const { map, rows } = likeliest!.options;
-  const isUnmapped = error.fix === undefined && (given.map ?? given.rows) === undefined && (map ?? rows) !== undefined;
+  const isAboutNames = likeliest!.findings !== undefined || error.place.field === 'type' || error.place.field === 'f';
+  const needsFlags = (likeliest!.options.map ?? likeliest!.options.rows) !== undefined;
+  const isUnmapped = error.fix === undefined && (given.map ?? given.rows) === undefined && needsFlags && isAboutNames;
   if (!isUnmapped) return new HistoryError([error.problem, ...advice].join('\n'), error.place);
   // What the reader stumbled over first means nothing to someone who has never seen our own format.
   const names = new Set((await readings.sample(given)).flatMap(Object.keys));
@@ -73,8 +81,11 @@ export async function adviseOnFile(
   const asGiven = await readings.attempt(given);
   const all: FullReading[] = [];
   for (const reading of await readings.complete(given)) all.push(await withDeclaration(readings, reading));
-  const working = all.filter(({ findings, options }) => findings !== undefined && (isRefused || options !== given));
   const records = await readings.sample(given);
+  const readable = all.filter(({ findings, options }) => findings !== undefined && (isRefused || options !== given));
+  // A reading in which a client makes several calls at once is implausible, unless it does so in the likeliest too.
+  const orderly = readable.filter(({ options }) => clientsTakeTurns(records, parseReadOptions(options)));
+  const working = orderly[0] === readable[0] ? orderly : readable;
 
   const lines: string[] = [];
   if (asGiven.rows.length > 0 && (!isRefused || working.length === 0))

@@ -102,7 +102,10 @@ export class FileReadings {
   ): Promise<readonly FullReading[]> {
     if (choice === undefined || this.#attempts.size >= MAX_ATTEMPTS) return this.complete(options);
     return this.under(options, choice, async (next, reading) =>
-      this.#followProposal(next, reading === choice.readings[0] && reading.flags.rows === undefined ? rest : await this.propose(next)),
+      this.#followProposal(
+        next,
+        reading === choice.readings[0] && reading.flags.rows === undefined ? rest : await this.propose(next),
+      ),
     );
   }
 

@@ -85,7 +85,7 @@ const OTHER_EXPORTS: readonly (readonly [start: RegExp, problem: string])[] = [
   ],
   [
     /^(?:[^\n{]*\n){0,3}(?:-+(?: +-+)+ *|[┌╭]─.*|-\[ RECORD 1 \][-+]*)\r?\n/,
-    `is an aligned table without bars between its cells, which the shell may have cut or wrapped. ${EXPORT_AS_CSV}`,
+    `is an aligned table of a kind whose cells may have been cut or wrapped. ${EXPORT_AS_CSV}`,
   ],
   [
     /^(?:(?:--|\/\*|\\|SET |SELECT ).*\r?\n\s*)*(?:(?:CREATE|DROP) (?:TABLE|DATABASE|SCHEMA)|INSERT INTO|COPY \S+ \(|PRAGMA |-- \w+ (?:database )?dump)/,
@@ -144,7 +144,9 @@ export function detectFormat(head: Uint8Array): Format {
   if (/^[rw] \d+ \d+\s/.test(text)) return 'awdit';
   if (OPERATION_START.test(text)) return 'jepsen-text';
   if (/\bjepsen\b/.test(text)) return 'jepsen-log';
-  throw new HistoryError(`unknown format; expected one of ${FORMATS.join(', ')}. Convert it to a table with a header, or to JSON lines, with a record for each call`);
+  throw new HistoryError(
+    `unknown format; expected one of ${FORMATS.join(', ')}. Convert it to a table with a header, or to JSON lines, with a record for each call`,
+  );
 }
 
 /** Whether JSON lines follow after comments, or after the messages of a program that starts up. */

@@ -12,7 +12,7 @@ import { orderEvents, type TimedEvent } from '../time-order.ts';
 import { type Instant, isNearStart, nanosBetween, TimeParser } from './clock.ts';
 import { DURATION_FIELDS, DurationField, spanOnTicks, takeTurns } from './durations.ts';
 import { EXPECTED, type ForeignNames, READS } from './mapping.ts';
-import { entriesOfRow } from './payment-rows.ts';
+import { entriesOfRow, SKIPPED_ROW } from './payment-rows.ts';
 import { interpretKeyValue, PORCUPINE_FIELDS } from './porcupine.ts';
 import { isNoError, RecordOutcomes } from './record-outcomes.ts';
 import { PaymentRenamer, renameFields, UnusedNames } from './rename-fields.ts';
@@ -127,6 +127,7 @@ export class ForeignRecords {
     const { rows } = this.#options;
     const hasMessage = (given['msg'] ?? given['message']) !== undefined;
     const isRow = rows === undefined ? this.#payments.isRow(record) : !hasMessage || this.#payments.hasPayment(record);
+    if (isRow && record['f'] === SKIPPED_ROW) return this.#options.onRemark?.(line);
     if (!isRow && isLogMessage(given, record, this.#hasOperations)) {
       this.#remark ??= { record, line };
       this.#observer?.addSkipped(given, line);

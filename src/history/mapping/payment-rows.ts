@@ -6,6 +6,9 @@ import type { Fields } from '../text/values.ts';
 /** The error of a request whose row shows nothing of a reply. */
 export const ONLY_SENT = 'no reply in this row';
 
+/** An operation can be renamed to this, for rows that are neither charges nor refunds, such as payouts. */
+export const SKIPPED_ROW = 'skip';
+
 /** The name of the client that stands for a row. */
 export function clientOfRow(line: number): string {
   return `line ${line}`;

@@ -7,7 +7,7 @@ import { FIELDS, type FileMapping, READS } from '../mapping/mapping.ts';
 import { FOUND_NOTHING, IN_RESULT } from '../mapping/record-outcomes.ts';
 import { flagOf } from '../text/plain-text.ts';
 import type { Fields } from '../text/values.ts';
-import { KINDS_OF_ROWS } from './payments.ts';
+import { kindsOfRows } from './payments.ts';
 import { ignoringColumns, isUnread, mapping, MAX_OUTCOMES, renaming } from './proposal.ts';
 import { proposeMapping } from './propose.ts';
 import { isStampedAtStart } from './times.ts';
@@ -87,7 +87,8 @@ export function guessesAbout(
   given: FileMapping,
   isExport: boolean,
 ): readonly ReaderGuess[] {
-  if (reader.hasPaymentRows && given.rows === undefined) return [guessAmong('each row is a request', KINDS_OF_ROWS)];
+  if (reader.hasPaymentRows && given.rows === undefined)
+    return [guessAmong('each row is a request', kindsOfRows(sample.records))];
   const guesses = [...guessColumns(sample, given, isExport), ...guessWords(reader.outcomes.unsure)];
   if (sample.suspect !== undefined && given.skipMessages !== true) guesses.push(guessSkipped(sample.suspect));
   if (reader.stamp !== undefined) guesses.push(guessStamp(reader.stamp, sample, given));
@@ -133,7 +134,10 @@ const MAX_SEPARATE_WORDS = 2;
 function guessWords(unsure: ReadonlyMap<string, 'failed' | 'not-found'>): readonly ReaderGuess[] {
   const groups = Map.groupBy(unsure.keys(), (word) => (unsure.size > MAX_SEPARATE_WORDS ? unsure.get(word) : word));
   return [...groups.values()].map((words) => {
-    const ended = `that ended with ${words.slice(0, MAX_SEPARATE_WORDS + 1).join(' or ').replaceAll(IN_RESULT, '')}`;
+    const ended = `that ended with ${words
+      .slice(0, MAX_SEPARATE_WORDS + 1)
+      .join(' or ')
+      .replaceAll(IN_RESULT, '')}`;
     const as = (ours: string, condition: string): Fix =>
       renaming(
         words.map((word) => [word, ours]),
@@ -144,7 +148,9 @@ function guessWords(unsure: ReadonlyMap<string, 'failed' | 'not-found'>): readon
     const other = isRead
       ? as(FOUND_NOTHING, `a read ${ended} found no value`)
       : as('fail', `a call ${ended} had no effect`);
-    return guessAmong(asRead.condition!, { readings: isRead || words.every(isRefusal) ? [other, asRead] : [asRead, other] });
+    return guessAmong(asRead.condition!, {
+      readings: isRead || words.every(isRefusal) ? [other, asRead] : [asRead, other],
+    });
   });
 }
 

@@ -72,6 +72,11 @@ export class RoleProposal {
     return [...this.names, ...this.#fields.keys()].find((name) => this.fieldOf(name) === field);
   }
 
+  /** Whether some column was given a role, and does not just have its name. */
+  isMapped(field: string): boolean {
+    return this.#fields.values().some((ours) => ours === field);
+  }
+
   /** Whether neither the user nor this proposal has said what a column is. It may have one of our names. */
   isOpen(name: string): boolean {
     return !this.#fields.has(name) && !this.#ignored.has(name);

@@ -5,11 +5,13 @@ import { type FileMapping, meaningOf, READS, UPDATES, wordOf } from '../mapping/
 import type { Fields } from '../text/values.ts';
 import { mayBeKey } from './keys.ts';
 import { asOutcome, mayBeOutcome, proposeOutcomes, proposeResultWords, soundRows } from './outcomes.ts';
-import { KINDS_OF_ROWS, proposePaymentFields, proposePaymentRows } from './payments.ts';
+import { proposePaymentFields, proposePaymentTable } from './payments.ts';
 import { ignoringColumns, isDate, mapping, MAX_OUTCOMES, renaming, RoleProposal } from './proposal.ts';
 import { proposeDurationUnit, proposeTimes, takesTurns } from './times.ts';
 import { isCollection, proposeJsonTexts, proposeValues } from './values.ts';
 import { isCircumstance, operationFor, typeFor, usualField } from './vocabulary.ts';
+
+const PAYMENT_OPERATIONS = ['charge', 'refund', 'list-charges', 'list-refunds'];
 
 /**
  * The choices that would complete a mapping.
@@ -23,7 +25,7 @@ export function proposeMapping(
   operations: readonly string[],
   isExport = true,
 ): readonly MappingChoice[] {
-  const isPayments = operations.includes('charge');
+  const isPayments = operations.includes('charge') || given.rows !== undefined;
   const isBank = operations.includes('transfer');
   const mayBeTable = isPayments && (given.rows !== undefined || !records.some(hasNestedPayment));
   const isWhole = (name: string): boolean =>
@@ -32,22 +34,20 @@ export function proposeMapping(
     given.names?.fields?.has(name) === true ||
     given.ignoreFields?.includes(name) === true ||
     /^(?:value|result|error)$/.test(name) ||
+    (mayBeTable && name === 'outcome') ||
     usualField(name) === 'error';
   const proposal = new RoleProposal(
     records.map((record) => flattened(record, isWhole)),
     given,
   );
 
-  proposeOperations(proposal, isPayments ? ['charge', 'refund', 'list-charges', 'list-refunds'] : operations);
-  const fs = proposal.distinct(proposal.nameOf('f')).map((word) => proposal.translate(word));
-  if (mayBeTable && (given.rows !== undefined || !fs.some((f) => f.startsWith('list')))) {
-    proposePaymentFields(proposal);
-    // What the other columns mean depends on what a row is.
-    if (given.rows === undefined) proposal.add(KINDS_OF_ROWS);
-    else proposePaymentRows(proposal);
+  if (mayBeTable && (given.rows !== undefined || !hasLists(proposal))) {
+    proposePaymentTable(proposal);
     return proposal.choices;
   }
 
+  proposeOperations(proposal, isPayments ? PAYMENT_OPERATIONS : operations);
+  const fs = proposal.distinct(proposal.nameOf('f')).map((word) => proposal.translate(word));
   proposeEvents(proposal);
   proposeAnswers(proposal);
   proposeTimes(proposal);
@@ -71,6 +71,13 @@ export function proposeMapping(
   proposeDurationUnit(proposal);
   if (isExport) proposeRest(proposal, !hasKeys);
   return proposal.choices;
+}
+
+/** Whether some call lists payments, as no row of a table does. */
+function hasLists(proposal: RoleProposal): boolean {
+  const columns = proposal.names.filter((name) => proposal.hasFewWords(name) && !/description/i.test(name));
+  const words = columns.flatMap((name) => proposal.distinct(name)).map((word) => proposal.translate(word));
+  return words.some((word) => operationFor(word, PAYMENT_OPERATIONS)?.startsWith('list') === true);
 }
 
 function hasNestedPayment(record: Fields): boolean {

@@ -1,6 +1,6 @@
 // Finds the columns that say when a call ran, and who made it.
 import { type Fix, HistoryError } from '../history-error.ts';
-import { TimeParser, type TimeUnit } from '../mapping/clock.ts';
+import { NANOS, TimeParser, type TimeUnit } from '../mapping/clock.ts';
 import { DURATION_FIELDS, DURATION_UNITS, DurationField, type Span, statedDuration } from '../mapping/durations.ts';
 import { takeTurns, unitInName } from '../mapping/durations.ts';
 import type { FileMapping } from '../mapping/mapping.ts';
@@ -11,6 +11,9 @@ import { isCircumstance, usualField } from './vocabulary.ts';
 
 /** A coarse clock and rounded durations may make successive calls overlap by this much. */
 const ROUNDING_NANOS = 2_000_000n;
+
+/** Some call of a log takes at least this long. */
+const MIN_LONGEST_NANOS = 1_000;
 
 const TIMES = ['call', 'return', 'time'];
 
@@ -68,7 +71,9 @@ export function proposeTimes(proposal: RoleProposal): void {
     const cells = proposal.cells(name);
     if (cells.length === 0 || times.includes(name)) return false;
     const isNamed =
-      usualField(name) === 'duration' || /^(?:rt|request_?time)$/i.test(name) || (unitInName(name) !== undefined && !/ttl|timeout|lease/i.test(name));
+      usualField(name) === 'duration' ||
+      /^(?:rt|request_?time)$/i.test(name) ||
+      (unitInName(name) !== undefined && !/ttl|timeout|lease/i.test(name));
     return cells.every((cell) => statedDuration(cell) !== undefined || (isNamed && Number(cell) >= 0));
   });
   const [time] = times;
@@ -128,11 +133,14 @@ export function takesTurns(proposal: RoleProposal, name: string): boolean {
   return fitsTurns(proposal, name, true) || fitsTurns(proposal, name, false);
 }
 
-/** @param isStart whether the time of a call that has only one is taken for its start */
+/**
+ * @param isStart whether the time of a call that has only one is taken for its start
+ * @param durationField a unit to try. It is wrong only if it fits neither end, whatever the mapping says.
+ */
 function fitsTurns(proposal: RoleProposal, process: string, isStart: boolean, durationField?: string): boolean {
   const [call, end, time] = TIMES.map((field) => proposal.nameOf(field));
   const stamp = call ?? end ?? time;
-  if (stamp === undefined || stamp === (isStart ? end : call)) return false;
+  if (stamp === undefined || (durationField === undefined && stamp === (isStart ? end : call))) return false;
   const stamps = instantsIn(proposal, stamp);
   const field = DURATION_FIELDS.find((one) => proposal.nameOf(one) !== undefined);
   const duration = field === undefined ? undefined : new DurationField(proposal.nameOf(field)!, durationField ?? field);
@@ -153,22 +161,30 @@ export function isStampedAtStart(records: readonly Fields[], given: FileMapping)
   return fitsTurns(proposal, process, true) && !fitsTurns(proposal, process, false);
 }
 
+/** Whether each client makes one call at a time under a mapping. */
+export function clientsTakeTurns(records: readonly Fields[], given: FileMapping): boolean {
+  const proposal = new RoleProposal(records, given);
+  return takesTurns(proposal, proposal.nameOf('process') ?? '');
+}
+
 /** Proposes the units in which the clients take turns, the largest first. */
 export function proposeDurationUnit(proposal: RoleProposal): void {
   const name = proposal.nameOf('duration');
   if (name === undefined) return;
   if (proposal.cells(name).some((cell) => statedDuration(cell) !== undefined)) return;
   const process = proposal.nameOf('process') ?? '';
-  const fitting = DURATION_UNITS.filter((unit) =>
+  const cells = proposal.cells(name).map(Number);
+  const longest = Math.max(...cells);
+  const fitting = DURATION_UNITS.filter((unit) => longest * NANOS[unit] >= MIN_LONGEST_NANOS).filter((unit) =>
     [true, false].some((isStart) => fitsTurns(proposal, process, isStart, `duration_${unit}`)),
   );
   const readingIn = (unit: TimeUnit): Fix => mapping(name, `duration_${unit}`, `${name} is in ${unit}`);
   const named = unitInName(name);
-  if (named === undefined) return proposal.add({ readings: (fitting.length > 0 ? fitting : DURATION_UNITS).map(readingIn) });
+  if (named === undefined)
+    return proposal.add({ readings: (fitting.length > 0 ? fitting : DURATION_UNITS).map(readingIn) });
 
   // The unit in a name is in doubt if it makes a client's calls overlap, or most calls shorter than one such unit.
-  const cells = proposal.cells(name);
-  const isTiny = 2 * cells.filter((cell) => Number(cell) > 0 && Number(cell) < 1).length > cells.length;
+  const isTiny = 2 * cells.filter((cell) => cell > 0 && cell < 1).length > cells.length;
   const [rival] = fitting;
   if (rival === undefined || rival === named || (fitting.some((unit) => unit === named) && !isTiny)) return;
   proposal.add({ readings: [named, rival].map(readingIn), asRead: readingIn(named) });

@@ -71,7 +71,8 @@ export function proposeValues(proposal: RoleProposal, operations: readonly strin
       const theirs = itemsIn(other, others);
       return items.intersection(theirs).size / Math.max(1, Math.min(items.size, theirs.size));
     });
-    const hasLists = READS.test(f) && proposal.cells(name, own).some((cell) => isCollection(cell) && !isPlainObject(cell));
+    const hasLists =
+      READS.test(f) && proposal.cells(name, own).some((cell) => isCollection(cell) && !isPlainObject(cell));
     // A call that failed has no result, but it has its circumstances.
     const isAnswer = READS.test(f) && failed.length > 0 && proposal.cells(name, failed).length === 0;
     const isConstant = proposal.distinct(name).length === 1 && !isOfSome && !isNamed;

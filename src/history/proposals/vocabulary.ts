@@ -13,7 +13,10 @@ const PROVIDER = 'psp|provider|gateway|processor|acquirer|stripe|external';
 /** Each pattern is for a whole name in lower case, without separators. The first that matches counts. */
 const USUAL_NAMES: readonly (readonly [field: string, pattern: string])[] = [
   ['f', 'op|operation|action|method|cmd|command|verb|func|function|fn|(?:op|operation)(?:name|type|kind)'],
-  ['type', 'event|eventtype|phase|kind|stage|outcome|.*(?:status|state)(?<!sqlstate)(?:code)?|(?:response|result|grpc|http)code'],
+  [
+    'type',
+    'event|eventtype|phase|kind|stage|outcome|.*(?:status|state)(?<!sqlstate)(?:code)?|(?:response|result|grpc|http)code',
+  ],
   ['success', '(?:is|was)?(?:ok|success|successful|succeeded|paid|captured|settled|applied|committed|acked)'],
   ['failed', '(?:is|has|was)?(?:fail(?:ed|ure)|timed?out|errored|aborted|void(?:ed)?|declined|cancell?ed)(?:at|on)?'],
   ['refunded', '(?:is|amount)?refunded(?:at|on|date|amount)?(?:cents)?|refundamount'],
@@ -72,7 +75,7 @@ const SYNONYMS: readonly (readonly string[])[] = [
   'release unlock',
   'acquire lock trylock',
   'charge pay payment sale capture purchase',
-  'refund refunded reversal',
+  'refund reversal',
   'txn transaction tx',
 ].map((line) => line.split(' '));
 

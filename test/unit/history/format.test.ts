@@ -37,7 +37,7 @@ test.each([
 
 test.each(['hello', '<html>', '#<Object>'])('%j is rejected', (head) => {
   expect(errorOf(() => detectFormat(Buffer.from(head)))).toBe(
-    'HistoryError: unknown format; expected one of jsonl, json, csv, logfmt, edn, jepsen-text, jepsen-log, jepsen-store, plume, awdit, dbcop, dbcop-text, dbcop-binary',
+    'HistoryError: unknown format; expected one of jsonl, json, csv, logfmt, edn, jepsen-text, jepsen-log, jepsen-store, plume, awdit, dbcop, dbcop-text, dbcop-binary. Convert it to a table with a header, or to JSON lines, with a record for each call',
   );
 });
 

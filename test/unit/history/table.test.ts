@@ -166,7 +166,7 @@ describe('times', () => {
 
 test.each([
   ['{\n  "log": {\n    "version": "1.2",', 'HAR'],
-  ['+----+---+\n| f  | v |\n', 'aligned table'],
+  ['┌────┬───┐\n│ f  │ v │\n', 'aligned table'],
   ['--\n-- PostgreSQL database dump\n--\n', 'SQL dump'],
   ['PRAGMA foreign_keys=OFF;\nBEGIN TRANSACTION;\n', 'SQL dump'],
   ["INSERT INTO log (a, b, c) VALUES ('x', 'y', 'z');\n", 'SQL dump'],

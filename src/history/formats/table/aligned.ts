@@ -7,7 +7,9 @@ export const ALIGNED_TABLE: RegExp = /^(?:[^\n{]*\n){0,3}[+|]?[ :]?-{2,}[ :]?[+|
 const RULE = /^[+|]?[ :]?-[-+|: ]*$/;
 const FOOTER = /^\((\d+) rows?\)$|^(\d+) rows? in set\b/;
 
-export const EXPORT_AS_CSV = `Export it with: psql --csv -c 'SELECT …', or mysql --batch -e 'SELECT …'`;
+const MAX_HEADER_LENGTH = 65_536;
+
+export const EXPORT_AS_CSV = `Export it with: psql --csv -c 'SELECT …', mysql --batch -e 'SELECT …', or sqlite3 -csv -header FILE 'SELECT …'`;
 
 /** Passes the text of any other table on unchanged. An empty text is a pause. */
 export async function* withoutAlignment(texts: AsyncIterable<string>): AsyncGenerator<string> {
@@ -16,7 +18,7 @@ export async function* withoutAlignment(texts: AsyncIterable<string>): AsyncGene
   for await (const text of texts) {
     rest += text;
     // The rule may be on the second line.
-    if (table === undefined && !/[\r\n][^\r\n]+[\r\n]/.test(rest)) continue;
+    if (table === undefined && rest.length < MAX_HEADER_LENGTH && !/[\r\n][^\r\n]+[\r\n]/.test(rest)) continue;
     table ??= ALIGNED_TABLE.test(rest.trimStart()) ? new AlignedTable(rest) : 'plain';
     const end = table === 'plain' ? rest.length : rest.lastIndexOf('\n') + 1;
     if (end > 0 || text === '') yield table === 'plain' ? rest : table.convert(rest.slice(0, end));

@@ -74,7 +74,7 @@ test.each([
   ['pasted-cycle-control.edn', '-w monotonic', 1, 'monotonic-cycle'],
   ['comment-line.jsonl', '--spec register', 1, '1 skipped line, from line 1'],
   ['otel.json', '--spec register', 254, 'is OTLP JSON. Put each span on a line with: jq'],
-  ['pg-oplog.txt', '--spec register', 254, 'psql --csv'],
+  ['pg-oplog.txt', '--spec register', 254, 'line 3: web-1: write(1)'],
 ])('%s %s exits with %i', async (name, flags, code, text) => {
   expect(await check(name, flags)).toEqual({ code, text: expect.stringContaining(text) as unknown });
 });
@@ -100,7 +100,7 @@ test.each([
   ['excel-de.csv', '--spec register', 1, 'read(1) → ok, 1'],
   ['pg-oplog.csv', '--spec register', 1, 'write(2) on key "x" → info'],
   ['pino.log', '--spec register', 1, 'line 6: client 2: read() on key "x" → ok, 1'],
-  ['pg-payments.csv', '-w payments', 1, 'line 4: row 4: charge('],
+  ['pg-payments.csv', '-w payments', 1, 'line 4: charge(id: 3,'],
   ['ledger-total-row.csv', '-w payments', 1, 'line 2: web-1: charge('],
 ])('the command that is suggested for %s gives its verdict', async (name, flags, code, row) => {
   const first = await check(name, flags);

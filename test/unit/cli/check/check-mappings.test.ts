@@ -64,7 +64,7 @@ test('returns in whole seconds are not ordered against finer calls', async () =>
   expect(await check(table('11.300,11'), REGISTER)).toMatchObject({ code: 1 });
 });
 
-test('a file that no flags can read is told what it lacks, and gets no command', async () => {
+test('a file that no proposal can read is told what it lacks, and gets no command', async () => {
   const { code, text } = await check('id,total,state\n1,5,paid\n2,5,paid\n', '-w payments');
   expect({ code, text }).toEqual(result(254, 'nothing says what this payment is for'));
   expect(text).not.toContain('npx capcheck');
@@ -87,6 +87,21 @@ describe('stored charges', () => {
     ['a second charge that is pending', 'order,amount,status', ['o,5,pending', 'o,5,paid'], 2],
     ['an unread column that tells two rows apart', 'order,amount,storniert', ['o,5,t', 'o,5,f'], 2],
     ['no payment', 'order,amount,status', ['o,5,failed'], 2],
+    ['a refund in two parts', 'order,amount', ['o,5', 'o,-2', 'o,-3'], 0],
+    ['... and a new charge', 'order,amount', ['o,5', 'o,-2', 'o,-3', 'o,5'], 0],
+    ['the refund of another part', 'order,amount', ['o,5', 'o,5', 'o,7', 'o,-7'], 1],
+    ['a double refund', 'order,amount', ['o,5', 'o,-5', 'o,-5'], 1],
+    ['... without an order', 'id,f,amount,charge', ['c,charge,5,', 'r,refund,5,c', 's,refund,5,c'], 1],
+    ['... of one of two charges', 'id,order,amount,charge', ['c,o,5,', 'd,o,7,', 'r,o,-5,c', 's,o,-5,c'], 1],
+    ['... by the key of the charge', 'idempotencyKey,amount', ['k,5', 'k,-5', 'k,-5'], 1],
+    ['... of a half, under one key', 'idempotencyKey,amount,charge', ['k,4,', 'r,-2,k', 'r,-2,k'], 1],
+    ['... that is pending', 'order,amount,status', ['o,5,paid', 'o,-5,paid', 'o,-5,pending'], 2],
+    ['... that failed', 'order,amount,status', ['o,5,paid', 'o,-5,paid', 'o,-5,failed'], 0],
+    ['a column that refunds too much', 'order,amount,refunded', ['o,5,10'], 1],
+    ['a column with the time of the refund', 'order,amount,refunded', ['o,5,1800000000', 'o,5,'], 0],
+    ['a refund without its charge', 'order,amount', ['o,5', 'p,-5'], 2],
+    ['a refund in another currency', 'order,amount,currency', ['o,5,EUR', 'o,-6,USD'], 2],
+    ['an unread result', 'order,amount,result', ['o,5,DECLINED', 'o,5,APPROVED'], 2],
     ['one id twice', 'id,order,amount', ['1,o,5', '1,o,5'], 254],
   ])('%s', async (_, header, rows, code) => {
     const found = await check([`${header},time`, ...rows.map((row) => `${row},1`), ''].join('\n'), STORED);

@@ -93,7 +93,7 @@ test('a grow-only set is decided immediately, whatever the outcome of its additi
 test('reports unrecognized fields, with the option that maps them', async () => {
   const { code, err } = await runCliHere('check', fixture('home-made-log.jsonl'), '--spec', 'register');
   expect(code).toBe(254);
-  expect(err).toContain('The record has ts, client, event, op, key: map the field names with --map');
+  expect(err).toContain('needs flags that say what its fields mean. It has ts, client, event, op, key');
 });
 
 test("a run's directory resolves to the history in it", async () => {

@@ -140,7 +140,7 @@ describe('a ledger', () => {
   });
 
   test('says which columns it has if none is known', async () => {
-    expect(await check('when,who,what\n1,2,3\n', '--spec register')).toEqual(result(254, 'when, who, what: map'));
+    expect(await check('when,who,what\n1,2,3\n', '--spec register')).toEqual(result(254, 'It has when, who, what'));
   });
 });
 

@@ -281,8 +281,14 @@ describe('one time and a duration', () => {
   });
 });
 
-test('a charge without an account is told so', async () => {
+test('a table of charges needs no account', async () => {
   const { text } = await check('process,f,idempotencyKey,amount,call,return\n0,charge,a,5,1,2', '-w payments');
+  expect(text).toContain('--rows charges');
+});
+
+test('a call of charge without an account is told so', async () => {
+  const charge = { process: 0, f: 'charge', value: { idempotencyKey: 'a', amount: 5 }, call: 1, return: 2 };
+  const { text } = await check(JSON.stringify(charge), '-w payments');
   expect(text).toContain('it has no "account"');
 });
 
