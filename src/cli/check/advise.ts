@@ -3,7 +3,7 @@ import { HistoryError } from '../../history/history-error.ts';
 import { unitInName, wordsOfName } from '../../history/mapping/durations.ts';
 import { clientsTakeTurns } from '../../history/proposals/times.ts';
 import { flagOf } from '../../history/text/plain-text.ts';
-import type { Fields } from '../../history/text/values.ts';
+import { type Fields, plainValue } from '../../history/text/values.ts';
 import { UsageError } from '../../support/errors.ts';
 import {
   checkCommand,
@@ -65,7 +65,7 @@ function leaseIn(records: readonly Fields[]): { readonly name: string; readonly 
   for (const name of new Set(records.flatMap(Object.keys))) {
     if (!wordsOfName(name).some((word) => word === 'ttl' || word === 'lease')) continue;
     const [cell, ...others] = new Set(records.flatMap((record) => record[name] ?? []));
-    const bound = `${String(cell)}${typeof cell === 'number' ? (unitInName(name) ?? '') : ''}`;
+    const bound = `${plainValue(cell)}${typeof cell === 'number' ? (unitInName(name) ?? '') : ''}`;
     if (others.length === 0 && /^\d+m?s$/.test(bound)) return { name, bound };
   }
   return undefined;
