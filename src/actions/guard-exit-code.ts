@@ -7,7 +7,7 @@ import { redactPasswords } from '../search/executors/bullmq/redis-url.ts';
  * @param argv arguments whose passwords must not be printed
  */
 export async function guardExitCode(
-  terminal: Terminal,
+  terminal: Pick<Terminal, 'err'>,
   argv: readonly string[],
   main: () => Promise<number>,
 ): Promise<void> {

@@ -3,7 +3,7 @@ import { processTerminal } from '../report/terminal.ts';
 import { entryFile } from '../support/package-files.ts';
 import { onSlowStep } from '../support/slow-steps.ts';
 import { mapStackTraces } from '../support/source-positions.ts';
-import { redactPrints } from './output/redact-prints.ts';
+import { redactPrint, redactPrints } from './output/redact-prints.ts';
 
 /** The time that an interrupted process has to end by itself, after its last output. */
 const EXIT_MILLIS = 2_000;
@@ -14,7 +14,8 @@ const argv = process.argv.slice(2);
 const terminal = processTerminal();
 redactPrints();
 onSlowStep((line) => terminal.err(`${line}\n`));
-await guardExitCode(terminal, argv, async () => {
+// An uncaught error may quote anything.
+await guardExitCode({ err: (text) => terminal.err(redactPrint(text)) }, argv, async () => {
   // Imported here, so that the guard also catches errors during loading.
   const { runCli } = await import('./run-cli.ts');
   return runCli(argv, terminal, entryFile('models/index'));

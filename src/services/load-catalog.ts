@@ -47,6 +47,8 @@ export interface TestModule extends FileModule {
  * @throws ModuleError if a file can't be loaded or has no valid systems
  */
 export function loadCatalog(modules: readonly (string | TestModule)[]): Promise<Catalog> {
+  // Makes `assertAgreed` refuse calls in this thread, which would otherwise check nothing.
+  Reflect.set(process, Symbol.for('capcheck.checksAgreement'), false);
   return catalogOf(modules, { define, open }).catch((error: unknown) => {
     throw new Redactor(knownSecrets()).redactError(error);
   });

@@ -36,6 +36,16 @@ test('a print at load time waits for the secrets that the file lists', async () 
   expect(failing.out).toMatch(/^password=redacted0/);
 });
 
+test.for([
+  `console.log('password:', '\\u001B[32m${PASSWORD}\\u001B[0m');`,
+  `process.stdout.write('password=Made'); process.stdout.write('${PASSWORD.slice(4)}\\n');`,
+  `Promise.reject(new Error('password=${PASSWORD}'));`,
+])('a file that begins with %s leaks nothing', async (start) => {
+  const { all } = await outputOf({ 'model.ts': `${start}\n${TICKETS}` }, 'run model.ts --faults none --seed 1');
+  expect(all).toMatch(PLACEHOLDER);
+  expect(all).not.toContain(PASSWORD.slice(4));
+});
+
 const entries = (f: string, value: unknown) =>
   ['invoke', 'ok'].map((type) => ({ process: 0, type, f, value: f === 'read' && type === 'invoke' ? null : value }));
 

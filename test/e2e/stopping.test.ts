@@ -10,7 +10,7 @@ ${readFileSync(new URL('../fixtures/tickets.ts', import.meta.url), 'utf8')}`;
 const PATIENT = { CAPCHECK_MAX_STEP_SECONDS: '100000' };
 
 const service = (handler: string, rest = '') => ({
-  'server.mjs': `import { createServer } from 'node:http';
+  'server.mjs': `import { createServer } from 'node:http'; import { stat } from 'node:fs';
     import { setImmediate as turn } from 'node:timers/promises';
     let requests = 0;
     createServer((request, response) => { if (++requests === 3) {
@@ -47,9 +47,9 @@ test('Ctrl-C ends the run of a model in the main thread, with a report', async (
 });
 
 test('--max-time ends the first run of a service', async () => {
-  const { code, err } = await capcheck(service(`/^(a+)+$/.test('a'.repeat(60) + '!');`), `${RUN} --max-time 1s`);
+  const { code, out } = await capcheck(service(`/^(a+)+$/.test('a'.repeat(60) + '!');`), `${RUN} --max-time 1s --json`);
   expect(code).toBe(2);
-  expect(err).toContain('stopped in the middle of a run, at the time limit');
+  expect(JSON.parse(out)).toMatchObject({ verdict: 'unknown' });
 });
 
 const withCheck = (check: string) => ({
@@ -84,10 +84,21 @@ test.for([
   'const again = () => { setTimeout(again, 0); setTimeout(again, 0); }; again();',
   'const again = () => setImmediate(again); again();',
   '(async () => { for (;;) await turn(); })();',
+  `const again = () => { stat('.', again); stat('.', again); }; again();`,
 ])('the loop %s is named with its line', async (loop) => {
   const { code, err } = await capcheck(service(loop), `${RUN} --seed 1 --ops 10`);
   expect(code).toBe(254);
-  expect(err).toMatch(/api: endless loop: timers or immediates.*\n.*server\.mjs:5:/);
+  expect(err).toMatch(/api: endless loop: .*\n.*server\.mjs:5:/);
+});
+
+test('requests that multiply are named by their connections', async () => {
+  const again = `const again = () => [1, 2].map(() => connect(80, 'api').on('error', () => {}).on('connect', again)); again();`;
+  const { code, err } = await capcheck(
+    service(`import('node:net').then(({ connect }) => { ${again} });`),
+    `${RUN} --seed 1 --ops 10`,
+  );
+  expect(code).toBe(254);
+  expect(err).toContain('api: endless loop: connections multiply');
 });
 
 const broadcast = (onStart: string, onGot: string) => ({

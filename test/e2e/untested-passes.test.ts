@@ -2,7 +2,10 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
+import { drawPlan } from '../../src/search/plans/draw-plan.ts';
+import { simulate } from '../../src/search/plans/run-plan.ts';
 import { entryFile } from '../../src/support/package-files.ts';
+import { tickets } from '../fixtures/tickets.ts';
 import { writeProject } from '../helpers/project.ts';
 import { runBuiltCli } from '../helpers/run-built-cli.ts';
 
@@ -33,6 +36,13 @@ test('a replay does not pass if the event of its fault never comes', async () =>
 
   writeFileSync(join(cwd, 'model.ts'), correct);
   expect(await capcheck(replay)).toMatchObject({ code: 0, out: expect.stringMatching(/^gone in (\d+) of \1 runs/) });
+});
+
+test('nor does it if the event that ends a fault never comes', () => {
+  const never = { event: 'message', node: 'n1', to: 'c1', kind: 'renamed', round: 0, number: 1 } as const;
+  const plan = drawPlan(tickets, { seed: 1, preset: 'pause' });
+  const faults = [{ ...plan.faults[0]!, until: never }];
+  expect(simulate(tickets, { ...plan, faults }).whyUntested).toContain('the 1st "renamed" from n1 to c1');
 });
 
 test('a replay does not pass if the call of its fault is never made', async () => {
@@ -81,4 +91,13 @@ test('assertAgreed counts in a client too', async () => {
   const { code, out } = await runBuiltCli('run test.mjs --seed 1 --faults none --no-shrink'.split(' '), { cwd });
   expect(code).toBe(1);
   expect(out).toMatch(/invariants/);
+});
+
+test('assertAgreed refuses a call that nothing would check', async () => {
+  const correct = readFileSync(new URL('../fixtures/tickets.ts', import.meta.url), 'utf8');
+  const model = correct.replace('this.#host.append(', "assertAgreed('log', 1, id); this.#host.append(");
+  const cwd = writeProject({ 'model.ts': `import { assertAgreed } from 'capcheck/runtime';\n${model}` });
+  const { code, err } = await runBuiltCli('run model.ts --seed 1 --faults none'.split(' '), { cwd });
+  expect(code).not.toBe(0);
+  expect(err).toContain('assertAgreed works only in a node or a client');
 });

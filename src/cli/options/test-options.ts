@@ -31,7 +31,7 @@ export const CODE_OPTIONS = {
         'an environment variable for the program; with --bin, a name alone passes that of your shell (repeatable)',
         (flag, given): readonly [name: string, value: string | undefined] => {
           const match = /^([a-z_]\w*)(?:=(.*))?$/is.exec(given);
-          if (match === null) throw new UsageError(`${flag} must have the form NAME=VALUE; got "${given}".`);
+          if (match === null) throw new UsageError(`${flag} must have the form NAME=VALUE.`);
           return [match[1]!, match[2]];
         },
       ),

@@ -1,4 +1,5 @@
 // Redacts what the user's own code prints in this process and in its worker threads, whose output passes through here.
+import { stripVTControlCharacters } from 'node:util';
 import type { Catalog } from '../../definition/catalog.ts';
 import { knownSecrets } from '../../definition/secrets/known-secrets.ts';
 import { Redactor } from '../../definition/secrets/redactor.ts';
@@ -9,7 +10,7 @@ type Callback = (error?: Error | null) => void;
 /** Undefined until the first print or test file, since most commands have neither. */
 let redactor: Redactor | false | undefined;
 /** The prints of a file that is still loading. Only then are the secrets that it lists known. */
-let held: (() => void)[] | undefined;
+let held: { readonly write: (text: string) => void; text: string }[] | undefined;
 
 /** Call it after `processTerminal`, whose own text is already redacted, and so bypasses this. */
 export function redactPrints(): void {
@@ -21,8 +22,11 @@ export function redactPrints(): void {
     ): boolean => {
       const done = rest.find((one) => typeof one === 'function');
       const text = Buffer.from(chunk).toString();
-      if (held === undefined) return write(redact(text), done);
-      held.push(() => write(redact(text)));
+      if (held === undefined) return write(redactPrint(text), done);
+      // A secret may be written in pieces.
+      const last = held.at(-1);
+      if (last?.write === write && !last.text.endsWith('\n')) last.text += text;
+      else held.push({ write, text });
       if (done !== undefined) process.nextTick(done);
       return true;
     };
@@ -50,12 +54,15 @@ function merge(a: Secrets, b: Secrets): Secrets {
 function release(): void {
   const prints = held ?? [];
   held = undefined;
-  for (const print of prints) print();
+  for (const { write, text } of prints) write(redactPrint(text));
 }
 
-function redact(text: string): string {
+/** Hides the secrets in a text of the user's code. A text with a secret loses its colours, which could split it. */
+export function redactPrint(text: string): string {
   redactor ??= new Redactor(knownSecrets());
+  if (redactor === false) return text;
   // The redactor writes JSON anew, without the end of its line.
-  const line = text.trimEnd();
-  return redactor === false ? text : redactor.learn(line).redact(line) + text.slice(line.length);
+  const line = stripVTControlCharacters(text.trimEnd());
+  const hidden = redactor.learn(line).redact(line);
+  return hidden === line ? text : hidden + text.slice(text.trimEnd().length);
 }

@@ -22,7 +22,7 @@ import { placeInUserCode } from '../../support/stack-frames.ts';
 import { stopAt } from '../../support/stop.ts';
 import { tuneV8 } from '../../support/v8-flags.ts';
 import { findModules, isSourceFile } from '../options/find-modules.ts';
-import { holdingPrints, redactPrints } from '../output/redact-prints.ts';
+import { holdingPrints, redactPrint, redactPrints } from '../output/redact-prints.ts';
 
 async function runJob(job: TestJob, terminal: Terminal): Promise<number> {
   const { name, resultFile, live = false, seeds, faults, timeLimitMillis, maxTimeMillis, ...options } = job;
@@ -64,7 +64,7 @@ mapStackTraces();
 tuneV8();
 const terminal = processTerminal();
 redactPrints();
-await guardExitCode(terminal, [], async () => {
+await guardExitCode({ err: (text) => terminal.err(redactPrint(text)) }, [], async () => {
   try {
     const job = (await json(process.stdin)) as TestJob;
     return await savingLogs(job.out ?? DEFAULT_DIRECTORY, () => runJob(job, terminal));

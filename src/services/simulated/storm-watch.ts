@@ -15,6 +15,7 @@ const MAX_IN_FLIGHT = 150_000;
 /** A timer of this length ends a chain. That spares gossip and heartbeats, however frequent. */
 const REST_MICROS = MICROS_PER_MILLI;
 const SHOWN_KINDS = 2;
+const MIN_SHOWN_SHARE = 0.01;
 
 /** Ends a run of real code with a ServiceError if its messages cause each other without end. It would take hours. */
 export function watchForStorms(simulation: Simulation): void {
@@ -71,7 +72,7 @@ class StormWatch implements StepWatch {
   #failure(extent: string): ServiceError {
     const kinds = [...this.#window.kinds]
       .sort(([, a], [, b]) => b.count - a.count)
-      .slice(0, SHOWN_KINDS)
+      .filter(([, { count }], i) => i < SHOWN_KINDS && count >= this.#window.messages * MIN_SHOWN_SHARE)
       .map(([kind, { example }]) => `"${kind}", such as ${example}`);
     return new ServiceError(
       `messages multiply: ${extent}, mostly ${kinds.join(', and ')}. Look for a message that always causes another.`,

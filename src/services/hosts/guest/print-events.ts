@@ -7,9 +7,8 @@ const isUnderTest = typeof process !== 'undefined' && process.env['CAPCHECK_DATA
 const isUnwatched = isUnderTest && Reflect.get(process, Symbol.for('capcheck.ignoresStates')) === true;
 let hasReported = false;
 
-/** The clients of a test have no data folder, but their assertions count too. */
-const checksAgreement =
-  isUnderTest || (typeof process !== 'undefined' && Symbol.for('capcheck.checksAgreement') in process);
+/** True in a test's clients, which have no data folder. False where capcheck itself runs the code, and reads no lines. */
+const CHECKS_AGREEMENT = Symbol.for('capcheck.checksAgreement');
 
 function asData(_key: string, value: unknown): unknown {
   if (value instanceof Map) return Object.fromEntries(value);
@@ -49,7 +48,13 @@ export function elected(group: string): void {
  * ```
  */
 export function assertAgreed(log: string, position: number, entry: unknown): void {
-  if (checksAgreement) process.stderr.write(`capcheck:agreed ${log} ${position} ${JSON.stringify(entry, asData)}\n`);
+  if (typeof process === 'undefined') return;
+  const isChecked: unknown = isUnderTest || Reflect.get(process, CHECKS_AGREEMENT);
+  if (isChecked === false)
+    throw new TypeError(
+      'assertAgreed works only in a node or a client. Use node:assert in an invariant, and host.assertAgreed in a model.',
+    );
+  if (isChecked === true) process.stderr.write(`capcheck:agreed ${log} ${position} ${JSON.stringify(entry, asData)}\n`);
 }
 
 /**

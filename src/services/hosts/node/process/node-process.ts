@@ -15,10 +15,10 @@ import { claimNewGlobals, createGlobals } from '../platform/globals.ts';
 import { rejectionError } from '../platform/node-errors.ts';
 import { watchSharedObjects } from '../platform/shared-objects.ts';
 import { applicationFrames, formatUncaught } from './call-stack.ts';
-import { type Cancellable, currentProcess, type Hardware, outside, type ProcessContext, runAs } from './context.ts';
+import { type Cancellable, type Hardware, outside, type ProcessContext, runAs } from './context.ts';
 import { drain } from './drain.ts';
 import { ModuleRegistry } from './module-registry.ts';
-import { exhaustSteps, maxCallbacks, resetSteps, stepForWrite } from './steps.ts';
+import { checkPileUp, exhaustSteps, resetSteps, stepForWrite } from './steps.ts';
 
 const PRELOAD_FLAGS = {
   require: { type: 'string', short: 'r', multiple: true },
@@ -185,7 +185,7 @@ export class NodeProcess implements ProcessContext, SimulatedProcess {
   }
 
   after(micros: number, action: () => void): Cancellable {
-    if (currentProcess() === this) this.#checkPace();
+    checkPileUp('callbacks', (this.#busyUntilMicros - this.machine.monotonicMicros()) / CALLBACK_MICROS);
     const context = new AsyncResource('SimulatedTimer');
     const fire = (): void => {
       this.#busyUntilMicros = Math.max(this.#busyUntilMicros, this.machine.monotonicMicros()) + CALLBACK_MICROS;
@@ -196,17 +196,6 @@ export class NodeProcess implements ProcessContext, SimulatedProcess {
     const handle = { cancel: (): void => (this.handles.delete(handle), timer.cancel()) };
     this.handles.add(handle);
     return handle;
-  }
-
-  /** Ends the run if callbacks have followed each other without rest. The stack leads to the line that adds the next. */
-  #checkPace(): void {
-    const backlog = (this.#busyUntilMicros - this.machine.monotonicMicros()) / CALLBACK_MICROS;
-    if (backlog <= maxCallbacks(this.options.maxSteps)) return;
-    this.abort(
-      'endless loop: timers or immediates keep adding more, and never let the process rest. ' +
-        'If the work is finite, raise "maxSteps" of node()',
-      ServiceError,
-    );
   }
 
   afterWork(micros: number, action: () => void): void {

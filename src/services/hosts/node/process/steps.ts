@@ -12,8 +12,13 @@ const LONG_STEPS = 100_000_000;
 export const JOB_STEPS = 200;
 /** The step cost of a write, file operation or timer. These are slower than promise jobs, and also hold memory. */
 export const CALL_STEPS = 2_000;
-/** The step cost of a callback, which is an event of the kernel. */
-const CALLBACK_STEPS = 20_000;
+
+/** Each limit takes some seconds to reach, and grows with `maxSteps`. */
+const PILE_UPS = {
+  callbacks: { limit: 50_000, problem: 'timers or immediates follow each other without rest, or multiply' },
+  fileOperations: { limit: 100_000, problem: 'file operations multiply, and over 100,000 are waiting' },
+  sockets: { limit: 10_000, problem: 'connections multiply, and over 10,000 are open' },
+};
 
 /** `remaining` counts down to the next check. `reserve` is the rest of the event's step budget. */
 let remaining = 0;
@@ -22,9 +27,16 @@ let reserve = 0;
 let readsClock = false;
 let reportProgress: (() => void) | undefined;
 
-/** How many callbacks a process may run in a burst. */
-export function maxCallbacks(maxSteps: number = DEFAULT_MAX_STEPS): number {
-  return Math.max(maxSteps, DEFAULT_MAX_STEPS) / CALLBACK_STEPS;
+/**
+ * Aborts the running process if some kind of work has piled up, with the line that adds more.
+ *
+ * @param pending how much of it there is
+ */
+export function checkPileUp(work: keyof typeof PILE_UPS, pending: number): void {
+  const { limit, problem } = PILE_UPS[work];
+  const process = pending > limit ? currentProcess() : undefined;
+  if (process === undefined || pending * DEFAULT_MAX_STEPS <= limit * (process.options.maxSteps ?? 0)) return;
+  process.abort(`endless loop: ${problem}. If the work is finite, raise "maxSteps" of node()`, ServiceError);
 }
 
 /** Sets a function that is called regularly while an event takes many steps. */

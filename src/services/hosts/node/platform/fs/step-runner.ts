@@ -1,6 +1,6 @@
 import { AsyncResource } from 'node:async_hooks';
 import type { ProcessContext } from '../../process/context.ts';
-import { CALL_STEPS, step } from '../../process/steps.ts';
+import { CALL_STEPS, checkPileUp, step } from '../../process/steps.ts';
 import { settingsOf } from '../environment.ts';
 import { Errno } from './errors.ts';
 import { mountOf } from './mount.ts';
@@ -129,6 +129,7 @@ export class StepRunner {
     step(CALL_STEPS);
     this.#idleThreads ??= Number(settingsOf(this.#process)['UV_THREADPOOL_SIZE']) || DEFAULT_THREADS;
     this.#pending.add(job);
+    checkPileUp('fileOperations', this.#pending.size);
     if (this.#idleThreads === 0) return void this.#queue.push(job);
     this.#idleThreads--;
     this.#work(job);

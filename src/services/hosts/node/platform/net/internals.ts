@@ -7,6 +7,7 @@ import { getSystemErrorMap } from 'node:util';
 import type { SocketAddress } from '../../../../../simulation/operating-system.ts';
 import { isIpv6 } from '../../../tcp/addresses.ts';
 import type { ProcessContext } from '../../process/context.ts';
+import { checkPileUp } from '../../process/steps.ts';
 
 const MAPPED = '::ffff:';
 const STATUSES = new Map([...getSystemErrorMap()].map(([status, [code]]) => [code, status]));
@@ -51,6 +52,8 @@ export function canonical(address: string): string {
   return shortest.startsWith(MAPPED) && shortest.includes('.') ? shortest.slice(MAPPED.length) : shortest;
 }
 
+const activeHandles = new WeakMap<ProcessContext, Set<object>>();
+
 /** The common part of the handles for TCP and UDP. */
 export abstract class Handle {
   protected readonly process: ProcessContext;
@@ -83,8 +86,12 @@ export abstract class Handle {
   protected abstract keepsProcessAlive(): boolean;
 
   protected updateActivity(): void {
-    if (this.keepsProcessAlive()) this.process.handles.add(this);
-    else this.process.handles.delete(this);
+    const active = activeHandles.getOrInsertComputed(this.process, () => new Set());
+    const isActive = this.keepsProcessAlive();
+    for (const handles of [active, this.process.handles])
+      if (isActive) handles.add(this);
+      else handles.delete(this);
+    checkPileUp('sockets', active.size);
   }
 
   /** Runs a callback from a simulation event, inside this handle's process and async context. */
