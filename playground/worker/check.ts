@@ -10,7 +10,7 @@ import { formatResult } from '../../src/actions/check/findings-text.ts';
 import { RecentEntries } from '../../src/actions/check/recent-entries.ts';
 import { checkGuarantees } from '../../src/checkers/core/claims/check-claim.ts';
 import { labelFindings, labelSource } from '../../src/checkers/core/claims/labels.ts';
-import { adviseOnFile, withAdvice } from '../../src/cli/check/advise.ts';
+import { adviseOnFile, withFileAdvice } from '../../src/cli/check/advise.ts';
 import { checkCommand, type CheckOptions } from '../../src/cli/check/check-options.ts';
 import { prepareJob } from '../../src/cli/check/prepare-job.ts';
 import { FileReadings } from '../../src/cli/check/readings.ts';
@@ -74,6 +74,10 @@ export async function checkFile(
   } catch (error) {
     if (!(error instanceof HistoryError)) throw error;
     const line = entries.lines[error.place.operation ?? -1];
-    throw await withAdvice(readings, options, error.within({ file: file.name, ...(line !== undefined && { line }) }));
+    throw await withFileAdvice(
+      readings,
+      options,
+      error.within({ file: file.name, ...(line !== undefined && { line }) }),
+    );
   }
 }

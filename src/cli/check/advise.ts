@@ -23,7 +23,7 @@ const DECLARATIONS = [
 ] as const;
 
 /** Adds the advice to the error with which a file was refused. */
-export async function withAdvice(readings: FileReadings, given: CheckOptions, error: HistoryError): Promise<Error> {
+export async function withFileAdvice(readings: FileReadings, given: CheckOptions, error: HistoryError): Promise<Error> {
   const { file } = error.place;
   // A broken history in another format may be huge, so don't read it again in vain.
   if (error.fix === undefined && (await readings.propose(given)).length === 0) return error;

@@ -90,7 +90,7 @@ export const CHECK: CommandDefinition = {
       } catch (error) {
         if (!(error instanceof HistoryError) || error.place.file === undefined) throw error;
         const advisor = await advisorOn(error.place.file, options, readings.get(error.place.file));
-        throw (await advisor?.withAdvice(advisor.readings, options, error)) ?? error;
+        throw (await advisor?.withFileAdvice(advisor.readings, options, error)) ?? error;
       }
     });
     return checked.catch((error: unknown) => {
