@@ -17,7 +17,10 @@ export const CALL_STEPS = 2_000;
 const PILE_UPS = {
   callbacks: { limit: 50_000, problem: 'timers or immediates follow each other without rest, or multiply' },
   fileOperations: { limit: 100_000, problem: 'file operations multiply, and over 100,000 are waiting' },
-  sockets: { limit: 10_000, problem: 'connections multiply, and over 10,000 are open' },
+  sockets: {
+    limit: 10_000,
+    problem: 'connections multiply, and over 10,000 are open. Look for a request that causes several more',
+  },
 };
 
 /** `remaining` counts down to the next check. `reserve` is the rest of the event's step budget. */
