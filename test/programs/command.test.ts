@@ -135,7 +135,7 @@ test.skipIf(process.platform === 'win32')(
     const { folder, capcheck } = workspace();
     // Fails only in the second process, after the preflight. A repetition would pass.
     const once = `[ -n "$FAILS" ] && [ -e ${folder}/1 ] && [ ! -e ${folder}/2 ] && : > ${folder}/2 && exit 7; : > ${folder}/1`;
-    const { code, out, err } = await capcheck(`${ECHO} --engine real-time -- '${once}' 1`, { FAILS: '1' });
+    const { code, out, err } = await capcheck(`${ECHO} --engine real-time --env FAILS=1 -- '${once}' 1`);
     expect(code, err).toBe(1);
     expect(out).toContain('Runs cannot be replayed exactly');
     const caseFile = 'reports/runs/maelstrom-echo/seed-1/case.json';

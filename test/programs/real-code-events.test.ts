@@ -65,7 +65,7 @@ const FILES = {
   'echo.ts': ECHO,
   'server.cjs': SERVER,
   'program.ts': `import { defineTest, maelstromNode } from 'capcheck';
-    export default defineTest({ nodes: { n: maelstromNode('./echo.ts', { count: 2 }) }, workload: 'echo', timeLimitMillis: 3000, recoveryMillis: 1000 });`,
+    export default defineTest({ nodes: { n: maelstromNode('./echo.ts', { count: 2, env: { MODE: process.env.MODE ?? '' } }) }, workload: 'echo', timeLimitMillis: 3000, recoveryMillis: 1000 });`,
   'service.ts': `import { command, defineTest, http, node, workloads } from 'capcheck';
     const options = { count: 2, env: { MODE: process.env.MODE ?? '' } };
     export default defineTest({

@@ -76,7 +76,7 @@ describe('an injected stuck task', () => {
 });
 
 test('a key of stripe that belongs to a dead attempt forever is found with a core, too', () => {
-  const request = { system: 'stripe', seed: 8, preset: 'core-heal', outsideFaultModel: null, operations: 60 } as const;
+  const request = { system: 'stripe', seed: 24, preset: 'core-heal', outsideFaultModel: null, operations: 60 } as const;
   const livenessFor = (variant: string | null): Verdict | undefined => {
     const { guarantees } = simulatePlan(drawPlan(systemNamed(request.system), { ...request, variant })).result
       .claimResult;

@@ -80,12 +80,16 @@ describe('the setup of a node', () => {
       expect(received.slice(0, 2).map(({ body }) => body.type)).toEqual(['init', 'topology']);
       expect(isKilled).toBe(true);
     }
+    // These nodes lose every message, so the run is repeated to see whether they are only late.
     for (const id of NODES) {
-      const own = boots.filter((boot) => boot.id === id);
+      const { folder } = boots.find((boot) => boot.id === id)!;
+      const own = boots.filter((boot) => boot.folder === folder);
+      expect(own.length).toBeGreaterThan(1);
       expect(own.map(({ earlier }) => earlier)).toEqual(own.map((_, i) => i));
     }
     const folders = [...new Set(boots.map(({ folder }) => folder))];
-    expect(folders.map((folder) => existsSync(folder))).toEqual([false, false, false]);
+    expect(folders).toHaveLength(2 * NODES.length);
+    expect(folders.filter((folder) => existsSync(folder))).toEqual([]);
   });
 });
 
