@@ -77,7 +77,7 @@ test('a replica that catches up after the final reads is late, and one that neve
     });`;
   expect(await evaluate('lagging', body)).toEqual([
     expect.stringMatching(
-      /^late: .* with 80 s to recover instead of 10 s.* set recoveryMillis to 80000, or pass --recovery 80s\.$/,
+      /^late: .* with 80 s to recover instead of 10 s.* set recoveryMillis to 80000, or search with --recovery 80s\.$/,
     ),
     expect.stringMatching(/^lost: /),
   ]);
@@ -87,8 +87,10 @@ test('the maelstrom command names the recovery time that a late node needs', asy
   const bin = resolve('test/fixtures/services/domain/lagging-node.js');
   const args = ['maelstrom', '-w', 'broadcast', '--bin', bin, '--node-count', '1', '--time-limit', '3', '--no-shrink'];
   const cwd = temporaryFolder();
-  expect((await runBuiltCli(args, { cwd })).out).toMatch(/late: .* pass --recovery 80s/);
-  expect((await runBuiltCli([...args, '--recovery', '80s'], { cwd })).code).toBe(0);
+  expect((await runBuiltCli(args, { cwd })).out).toMatch(/late: .* search with --recovery 80s/);
+  const { code, err } = await runBuiltCli([...args, '--recovery', '80s'], { cwd });
+  expect(code).toBe(0);
+  expect(err).toMatch(/^earlier failure \S+: open, since /m);
 });
 
 test('writes that never work again violate recovery, and errors without a fault are counted', async () => {

@@ -282,6 +282,10 @@ test.each([
   expect(out).toContain(printed);
 });
 
+test('list accepts a variant as results print it', async () => {
+  expect((await new Project().capcheck('list dynamo/hash-per-process')).out).toMatch(/^dynamo[^]*hash-per-process/);
+});
+
 test('a guarantee that was not tested says why', async () => {
   const project = new Project();
   const others = ['db-1', 'db-2', 'api-1', 'api-2', 'api-3'];

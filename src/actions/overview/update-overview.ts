@@ -143,13 +143,20 @@ async function tryAgain(
   // A case that fails is run each time, so that repeating a command gives the same exit code.
   const isSettled = trial?.codeVersion === version && trial.verdict !== 'violated';
   const isAffordable = costOf(system) !== 'slow' && !hasPassed(update.deadline) && !terminal.signal.aborted;
-  if (isSettled || !canRerun(system) || !isAffordable || !isAsked) return entry;
-  const recorded = unlessInvalid(() => readCase([system], caseFile), terminal);
-  // Other flags make another test, which may be unable to show the failure.
-  if (recorded === undefined || !isDeepStrictEqual(recorded.plan.options ?? {}, system.source?.options ?? {}))
+  const leave = (why: string): CaseEntry => {
+    if (isBug(result) && isOpen(entry)) terminal.err(`earlier failure ${entry.caseFile}: open, since ${why}\n`);
     return entry;
+  };
+  if (isSettled) return leave('its case had no verdict on this code');
+  if (!isAsked) return leave(`this search left out ${guarantee}`);
+  if (!canRerun(system) || !isAffordable) return leave('its case was not replayed');
+  const recorded = unlessInvalid(() => readCase([system], caseFile), terminal);
+  if (recorded === undefined) return entry;
+  // Other flags make another test, which may be unable to show the failure.
+  if (!isDeepStrictEqual(recorded.plan.options ?? {}, system.source?.options ?? {}))
+    return leave('it was found with other flags');
   const { verdict } = (await recheck(system, recorded, guarantee).catch(ifStopped)) ?? {};
-  if (verdict === undefined) return entry;
+  if (verdict === undefined) return leave('its case was not replayed');
   const tried = withTrial(entry, system, verdict);
   if (verdict !== 'violated')
     terminal.err(`earlier failure ${entry.caseFile}: ${failureStatus(tried, [], [system])}\n`);

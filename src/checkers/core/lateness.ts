@@ -37,7 +37,7 @@ export function namingLateness<V extends Verdict>(guarantee: Guarantee, history:
   const millis = Math.ceil(needed / MICROS_PER_MILLI);
   const setting =
     option === 'recoveryMillis'
-      ? `recoveryMillis to ${millis}, or pass --recovery ${millis / 1000}s`
+      ? `recoveryMillis to ${millis}, or search with --recovery ${millis / 1000}s`
       : `recoveryMicros to ${needed}`;
   const rename = (anomaly: Anomaly): Anomaly => {
     if (!mayBeLate(guarantee, anomaly)) return anomaly;

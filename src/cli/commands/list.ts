@@ -36,7 +36,9 @@ export const LIST: CommandDefinition = {
     const names = args.flatMap((name) => {
       if (isSourceFile(name)) return exported.map((system) => system.name);
       const settings = SIMULATED_STORES.has(name) ? all.filter((system) => system.name.startsWith(`${name}/`)) : [];
-      return [parseDesign(name).system, ...settings.map((system) => system.name)];
+      // Results print a variant as SYSTEM/VARIANT.
+      const owner = all.find((system) => system.variants.some((one) => `${system.name}/${one.name}` === name));
+      return [owner?.name ?? parseDesign(name).system, ...settings.map((system) => system.name)];
     });
     const known = [
       ...[...all, ...allPresets(all), ...allIncidents(all), ...SCHEDULE_PARTS].map(({ name }) => name),

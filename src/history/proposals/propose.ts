@@ -7,7 +7,7 @@ import { mayBeKey } from './keys.ts';
 import { asOutcome, mayBeOutcome, proposeOutcomes, proposeResultWords, soundRows } from './outcomes.ts';
 import { proposePaymentFields, proposePaymentTable } from './payments.ts';
 import { ignoringColumns, isDate, mapping, MAX_OUTCOMES, renaming, RoleProposal } from './proposal.ts';
-import { proposeDurationUnit, proposeTimes, takesTurns } from './times.ts';
+import { proposeDurationUnit, proposeStamp, proposeTimes, takesTurns } from './times.ts';
 import { isCollection, proposeJsonTexts, proposeValues } from './values.ts';
 import { isCircumstance, operationFor, typeFor, usualField } from './vocabulary.ts';
 
@@ -69,6 +69,7 @@ export function proposeMapping(
   proposeResultWords(proposal);
   proposeProcess(proposal);
   proposeDurationUnit(proposal);
+  proposeStamp(proposal);
   if (isExport) proposeRest(proposal, !hasKeys);
   return proposal.choices;
 }

@@ -157,8 +157,19 @@ function fitsTurns(proposal: RoleProposal, process: string, isStart: boolean, du
 /** Whether the clients take turns only if the one time of each call is its start. */
 export function isStampedAtStart(records: readonly Fields[], given: FileMapping): boolean {
   const proposal = new RoleProposal(records, given);
-  const process = proposal.nameOf('process') ?? '';
+  return fitsOnlyStart(proposal, proposal.nameOf('process') ?? '');
+}
+
+function fitsOnlyStart(proposal: RoleProposal, process: string): boolean {
   return fitsTurns(proposal, process, true) && !fitsTurns(proposal, process, false);
+}
+
+/** A plain time beside a duration is read as the end of its call. If clients then overlap, the file can't be read at all. */
+export function proposeStamp(proposal: RoleProposal): void {
+  const [time, process] = [proposal.nameOf('time'), proposal.nameOf('process')];
+  if (time === undefined || process === undefined || proposal.given.names?.fields?.has(time) === true) return;
+  if (proposal.hasInvocations || !fitsOnlyStart(proposal, process)) return;
+  proposal.assign(time, 'call', `${time} is when each call began`);
 }
 
 /** Whether each client makes one call at a time under a mapping. */

@@ -83,7 +83,9 @@ function stepsAt({ operations, pairs }: History, position: number): readonly Key
   const operation = operations[position]!;
   if (typeof operation.process !== 'number' || operation.type === 'fail' || operation.type === 'info') return undefined;
   const [invoke, ok] = operation.type === 'ok' ? [operations[pairs[position]!]!, operation] : [operation, undefined];
-  const steps = microOperations(invoke, ok, 'key-value', position);
+  // The invocation of a read may carry its result, as in a table with one column of values. Its completion checks that.
+  const isAnsweredRead = invoke.f === 'read' && invoke.key !== undefined && operations[pairs[position]!]?.type === 'ok';
+  const steps = microOperations(isAnsweredRead ? { ...invoke, value: null } : invoke, ok, 'key-value', position);
   for (const step of steps ?? []) validateStep(step, { operation: position, field: 'value' });
   return steps;
 }

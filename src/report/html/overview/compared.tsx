@@ -22,8 +22,9 @@ export function ComparedSection({ results, other }: ComparedProps): VNode {
         {countOf(other.results.length, 'run')} in that report, {countOf(results.length, 'run')} in this one;{' '}
         {countOf(common, 'setting')} (system, variant and faults) in common.{' '}
         {differences.length === 0
-          ? 'All verdicts are the same.'
-          : `${countOf(differences.length, 'verdict')} ${differences.length === 1 ? 'differs' : 'differ'}.`}
+          ? 'In those, all verdicts are the same.'
+          : `In those, ${countOf(differences.length, 'verdict')} ${differences.length === 1 ? 'differs' : 'differ'}.`}{' '}
+        The seeds may differ, so only a replay of a failure shows that it is fixed.
       </p>
       {differences.length > 0 && (
         <ScrollTable caption="Verdicts that differ" class="compared">
@@ -56,7 +57,7 @@ function VerdictText({ checked }: { readonly checked: SettingVerdict | undefined
   return (
     <>
       <VerdictMark verdict={verdict} />{' '}
-      <span class="quiet">{violated > 0 ? `in ${partOf(violated, runs, 'run')}` : `of ${countOf(runs, 'run')}`}</span>
+      <span class="quiet">{violated > 0 ? `in ${partOf(violated, runs, 'run')}` : `in ${countOf(runs, 'run')}`}</span>
     </>
   );
 }

@@ -30,7 +30,8 @@ export function formatScore(heading: string, score: Score, system?: System): str
     ({ verdict, runs }) => verdict !== 'vacuous' || runs.vacuous + runs.holds > 0,
   );
   const rows = checked.map((guarantee) => {
-    const { name, verdict, exercised, reason = '' } = guarantee;
+    const { name, verdict, runs, exercised, reason = '' } = guarantee;
+    if (verdict === 'violated' && runs.violated === 0) return [name, paintVerdict(verdict), 'in an earlier failure'];
     const isUnexplained = verdict === 'vacuous' && !notes.some((note) => note.endsWith(reason));
     return [
       name,
@@ -66,11 +67,13 @@ function statisticsOf({ tradeoffs }: Score): readonly string[] {
 
 /** Lines about what the runs could not test or decide, and about processes that exited. */
 export function notesOf(score: Score): readonly string[] {
-  const reasons = score.verdict === 'vacuous' ? score.guarantees.flatMap(({ reason }) => reason ?? []) : [];
-  const unknown = score.guarantees.filter(
-    ({ runs, reason }) => runs.unknown > 0 && reason !== undefined && score.caveats?.includes(reason) !== true,
+  const explained = score.guarantees.filter(
+    ({ runs, reason }) =>
+      (runs.unknown > 0 || score.verdict === 'vacuous') &&
+      reason !== undefined &&
+      score.caveats?.includes(reason) !== true,
   );
-  const undecided = [...Map.groupBy(unknown, ({ reason }) => reason)].map(
+  const undecided = [...Map.groupBy(explained, ({ reason }) => reason)].map(
     ([reason, own]) => `${listText(own.map(({ name }) => name))}: ${reason}`,
   );
   // A search that stops at a failure has not had the time to choose every kind.
@@ -78,7 +81,7 @@ export function notesOf(score: Score): readonly string[] {
     score.skippedFaults?.filter(({ reason }) => score.verdict !== 'violated' || reason !== NEVER_CHOSEN),
   );
   return noteLines([
-    ...new Set([...undecided, ...reasons, ...skipped, ...(score.caveats ?? [])]),
+    ...new Set([...undecided, ...skipped, ...(score.caveats ?? [])]),
     ...describeClientView(score),
     ...(score.verdict === 'holds' ? describeNeverFailed(score.calls) : []),
   ]);

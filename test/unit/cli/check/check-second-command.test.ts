@@ -113,11 +113,32 @@ const lock = (reply: string, ttl = 'ttl_seconds') =>
     '2027-01-09T13:00:03.1Z,2027-01-09T13:00:03.2Z,bob,acquire,acquired,30',
   );
 
+// If its time were the end of each call, a's second call would begin before its first had ended.
+const stampedAtStart = (read: number) =>
+  linesOf(
+    'client,op,value,ts,latency_ms',
+    'a,set,1,2027-01-09T13:00:00.000Z,10',
+    'a,set,2,2027-01-09T13:00:00.020Z,500',
+    `b,get,${read},2027-01-09T13:00:02.000Z,10`,
+  );
+
+const withDelete = (read: number | '') =>
+  linesOf(
+    'session,op,item_key,item_value,start,end',
+    'a,PUT,x,101,1,2',
+    'a,PUT,y,102,3,4',
+    'b,GET,x,101,5,6',
+    'a,DELETE,x,,7,8',
+    `b,GET,x,${read},9,10`,
+  );
+
 const register = (reply: string) => sqliteJson(['SET', 1, 'OK'], ['SET', 2, 'OK'], ['GET', null, reply]);
 const set = (reply: string) => sqliteJson(['SADD', 'a', '1'], ['SMEMBERS', null, reply]);
 
 test.each([
   ["psql's table", '--spec register', psql(2), psql(1), 'line 5'],
+  ['the start of each call, with its latency', '--spec register', stampedAtStart(2), stampedAtStart(1), 'stale-read'],
+  ['one column for what is written and read', '-w key-value', withDelete(''), withDelete(101), 'violated'],
   ["mysql's table", '-w bank', mysql(7), mysql(8), 'wrong-total'],
   ['an access log', '-w lin-kv', accessLog(2), accessLog(1), 'stale-read'],
   ['lists as text in JSON', '-w set', set('["a"]'), set('["a", "b"]'), 'violated'],
