@@ -149,7 +149,7 @@ test('the scorecard shows each caveat once, and the reason for a vacuous result'
   const claimResult = checkClaim(history, claim);
   const text = formatScore('shop', scoreRuns([1, 2].map((seed) => ({ seed, claimResult }))));
   expect(text.match(/note: .*/g)).toEqual([
-    'note: no final operation ran',
+    'note: recovery: no final operation ran',
     'note: Races were not tested.',
     'note: Nothing connected.',
   ]);
