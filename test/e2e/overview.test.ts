@@ -306,7 +306,7 @@ test('a search that reproduces an earlier failure reports it in every output', a
   );
   expect(code).toBe(1);
   expect(out).toMatch(/^ids: violated[^]*^earlier failure \S+: still failing.*\nreproduce: npx capcheck replay /m);
-  expect(out).toMatch(/unique-ids +violated +in an earlier failure$/m);
+  expect(out).toMatch(/unique-ids +violated although it held in 1 run/);
   expect(readFileSync(project.path('junit.xml'), 'utf8')).toContain('<failure message="still failing"');
   expect(JSON.parse(readFileSync(project.path('a.json'), 'utf8'))).toMatchObject({
     verdict: 'violated',

@@ -17,7 +17,7 @@ const run = (...flags: readonly string[]) =>
 
 test('a default search does not pass if it never tested a guarantee', async () => {
   const { code, out } = await run();
-  expect(out).toContain('note: no key was deleted');
+  expect(out).toContain('note: clean-deletes: no key was deleted');
   expect(out).toContain('note: no run tested clean-deletes');
   expect(code).toBe(2);
 });

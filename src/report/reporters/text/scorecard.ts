@@ -31,11 +31,12 @@ export function formatScore(heading: string, score: Score, system?: System): str
   );
   const rows = checked.map((guarantee) => {
     const { name, verdict, runs, exercised, reason = '' } = guarantee;
-    if (verdict === 'violated' && runs.violated === 0) return [name, paintVerdict(verdict), 'in an earlier failure'];
+    // An earlier failure can give a verdict that the only run did not have.
+    const needsRuns = score.runs > 1 || runs[verdict] === 0;
     const isUnexplained = verdict === 'vacuous' && !notes.some((note) => note.endsWith(reason));
     return [
       name,
-      paintVerdict(verdict) + (score.runs > 1 ? ` ${describeRuns(guarantee)}` : ''),
+      paintVerdict(verdict) + (needsRuns ? ` ${describeRuns(guarantee)}` : ''),
       [describeExercised(exercised), isUnexplained && reason].filter(Boolean).join('; '),
     ];
   });
