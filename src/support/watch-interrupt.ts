@@ -44,6 +44,8 @@ export function watchInterrupt(onInterrupt: () => void): InterruptWatch {
   const { Worker } = process.getBuiltinModule('node:worker_threads');
   const worker = new Worker(WATCHER, { eval: true, workerData: flags, execArgv: [], env: {} });
   worker.on('message', () => hasArrived() && onInterrupt()).unref();
+  // No thread can start in a deleted working directory. Ctrl-C then waits for the event loop, like any other signal.
+  worker.on('error', () => {});
   Atomics.wait(flags, READY, 0, PATIENCE_MILLIS);
   return { hasArrived, end: () => void worker.terminate() };
 }
