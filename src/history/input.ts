@@ -342,7 +342,9 @@ function assumptionsOf(
     guesses.push(unrivalled(`no operation is in ${countOf(remarks.length, 'skipped line')}, from line ${remarks[0]}`));
   if (!FREE_FORMATS.includes(format)) return guesses;
   const hasCalls = sample.records.some((record) => 'call' in record);
-  const isExport = format === 'csv' || format === 'logfmt' || conversion.names !== undefined || hasCalls;
+  // A history whose operations are only renamed still follows our conventions.
+  const hasOwnFields = (conversion.names?.fields?.size ?? 0) > 0;
+  const isExport = format === 'csv' || format === 'logfmt' || hasOwnFields || hasCalls;
   guesses.push(...guessesAbout(records, sample, conversion, isExport));
   return isOrderGuessed(input, records) ? [...guesses, FILE_ORDER] : guesses;
 }
