@@ -315,6 +315,15 @@ test('a search that reproduces an earlier failure reports it in every output', a
   });
 });
 
+test('a search does not say that a case still fails if a variable has fixed it', async () => {
+  const project = projectWith('buggy');
+  await project.capcheck(LONG);
+  vi.stubEnv('IDS_EDITION', 'correct');
+  const { code, err } = await project.capcheck(SHORT);
+  expect(err).toMatch(/^earlier failure \S+: fixed$/m);
+  expect(code).toBe(0);
+});
+
 test('a failure is followed in a folder that was moved', async () => {
   const project = projectWith('buggy');
   await project.capcheck(LONG.replace('reports', 'elsewhere'));

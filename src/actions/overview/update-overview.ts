@@ -134,28 +134,26 @@ async function tryAgain(
     const reproduce = caseCommand(system, 'replay', caseFile);
     stillFailing.push({ system: system.name, variant, outsideFaultModel, guarantee, caseFile, reproduce });
   };
-  if (entry.codeVersion === version && failsOn(entry, version)) {
-    // The same plan on the same code fails again, unless it runs in real time.
-    if (canRerun(system) && isAsked) reportFailing();
-    else if (isBug(result)) terminal.err(`earlier failure ${entry.caseFile}: open, since the code has not changed\n`);
-    return withTrial(entry, system, 'violated');
-  }
-  // A case that fails is run each time, so that repeating a command gives the same exit code.
-  const isSettled = trial?.codeVersion === version && trial.verdict !== 'violated';
-  const isAffordable = costOf(system) !== 'slow' && !hasPassed(update.deadline) && !terminal.signal.aborted;
+  const isUnchanged = entry.codeVersion === version && failsOn(entry, version);
   const leave = (why: string): CaseEntry => {
     if (isBug(result) && isOpen(entry)) terminal.err(`earlier failure ${entry.caseFile}: open, since ${why}\n`);
-    return entry;
+    return isUnchanged ? withTrial(entry, system, 'violated') : entry;
   };
-  if (isSettled) return leave('its case had no verdict on this code');
+  if (isUnchanged && (!isBug(result) || !canRerun(system))) return leave('the code has not changed');
+  if (trial?.codeVersion === version && trial.verdict !== 'violated')
+    return leave('its case had no verdict on this code');
   if (!isAsked) return leave(`this search left out ${guarantee}`);
-  if (!canRerun(system) || !isAffordable) return leave('its case was not replayed');
-  const recorded = unlessInvalid(() => readCase([system], caseFile), terminal);
-  if (recorded === undefined) return entry;
+  const hasTime = !hasPassed(update.deadline) && !terminal.signal.aborted;
+  // A case that fails is run each time, since the version misses what a test reads besides its sources, such as a
+  // variable. On unchanged code, that takes one run.
+  const isAffordable = hasTime && (isUnchanged || costOf(system) !== 'slow');
+  const recorded =
+    canRerun(system) && isAffordable ? unlessInvalid(() => readCase([system], caseFile), terminal) : undefined;
   // Other flags make another test, which may be unable to show the failure.
-  if (!isDeepStrictEqual(recorded.plan.options ?? {}, system.source?.options ?? {}))
+  if (recorded !== undefined && !isDeepStrictEqual(recorded.plan.options ?? {}, system.source?.options ?? {}))
     return leave('it was found with other flags');
-  const { verdict } = (await recheck(system, recorded, guarantee).catch(ifStopped)) ?? {};
+  const rechecked = recorded && (await recheck(system, recorded, guarantee).catch(ifStopped));
+  const verdict = rechecked?.verdict ?? (isUnchanged ? 'violated' : undefined);
   if (verdict === undefined) return leave('its case was not replayed');
   const tried = withTrial(entry, system, verdict);
   if (verdict !== 'violated')
