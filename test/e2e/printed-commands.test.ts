@@ -78,7 +78,7 @@ inFullRun(() => {
     const { output } = await paste(cwd, 'npx capcheck tour --seeds 1..1');
     // Following each case to its explanation would take many minutes, and the tests above cover those steps.
     const commands = new Set([output, ...documentsIn(cwd)].flatMap(commandsIn));
-    expect(commands).toContain('npx capcheck list spanner');
+    expect(commands).toContain('npx capcheck run spanner');
     for (const command of commands)
       expect(await paste(cwd, command), command).toMatchObject({ code: expectedCode(command) });
   });

@@ -11,9 +11,13 @@ import { excerptPattern } from '../helpers/docs-pages.ts';
 describe('capcheck tour', () => {
   const cwd = temporaryFolder(afterAll);
   let toured: Finished;
+  /** The output, without the line breaks within an indented item. */
+  let prose: string;
+  const read = (page: string): string => readFileSync(join(cwd, 'reports', page), 'utf8');
 
   beforeAll(async () => {
     toured = await runBuiltCli(['tour'], { cwd });
+    prose = toured.out.replaceAll(/\n {4}(?=\S)/g, ' ');
   });
 
   test('prints the lines that the README quotes', () => {
@@ -21,14 +25,19 @@ describe('capcheck tour', () => {
     expect(toured.out).toMatch(excerptPattern(excerpt.split('\n')));
   });
 
-  test('is ordered by the four checks', () => {
-    const sections = toured.out.split(/^== /m).slice(1);
+  test('fits 80 lines of 100 columns', () => {
+    const lines = (toured.out + toured.err).trimEnd().split('\n');
+    expect(lines.length).toBeLessThanOrEqual(80);
+    expect(lines.filter((line) => line.length > 100)).toEqual([]);
+  });
+
+  test('shows a bug for each of the four checks, then the table, and then three next steps', () => {
+    const sections = prose.split(/^== /m).slice(1);
+    expect(sections).toHaveLength(4);
     expect(sections[0]).toMatch(/^linearizability: .*dynamodb --variant/s);
-    expect(sections[1]).toMatch(/^external consistency: .*\n\n +spanner .*\n.*stale data after another client/);
+    expect(sections[1]).toMatch(/^external consistency: .*\n +spanner .*\n.*stale data after another client/);
     expect(sections[2]).toMatch(/^exactly-once charging: .*order-\d+ was charged twice/s);
-    expect(sections[2]).not.toMatch(/kafka|whatsapp|netflix/);
-    expect(sections[3]).toMatch(/^exactly-once delivery: .*kafka --variant/s);
-    expect(sections[4]).toMatch(/^convergence: .*dynamo --variant/s);
+    expect(sections[3]).toMatch(/^convergence: .*dynamo --variant.*\nsystem +CAP .*\nNext:\n( {2}[^\n]+\n){3}$/s);
     expect(toured.out).not.toContain('NOT FOUND');
   });
 
@@ -41,41 +50,35 @@ describe('capcheck tour', () => {
   });
 
   test('says which requests of dynamodb are available', () => {
-    expect(toured.out).toMatch(/dynamodb .* all\s+answered\s+\(only\s+eventually\s+consistent\s+reads\)/);
+    expect(toured.out).toMatch(/^dynamodb +AP\+CP +holds\* /m);
+    expect(toured.out).toMatch(/dynamodb\sanswers\seventually\sconsistent\sreads/);
   });
 
   test('has Porcupine confirm the stale read', () => {
-    const [, page = ''] = /already been overwritten.*\n.*\n.*\n +Porcupine.* confirms it: (.*)/.exec(toured.out) ?? [];
-    expect(readFileSync(join(cwd, page), 'utf8')).toMatch(/>0 of \d+ partitions? linearized completely/);
+    const [, page = ''] = /already been overwritten.*\n.*\n +Porcupine agrees: reports\/(.*)/.exec(prose) ?? [];
+    expect(read(page)).toMatch(/>0 of \d+ partitions? linearized completely/);
   });
 
-  test('ends with a table without blank cells', () => {
-    expect(toured.out).toMatch(
-      /^spanner +CP +given up +holds for single +holds for +no payments .*\n +keys +transactions$/m,
-    );
-    expect(toured.out).toMatch(/^evcache +AP +holds for reads +given up /m);
+  test('has a table without blank cells', () => {
+    expect(toured.out).toMatch(/^spanner +CP +given up +holds +holds +n\/a +n\/a +n\/a$/m);
+    expect(toured.out).toMatch(/^evcache +AP +holds\* +given up /m);
     for (const { name, claim } of SYSTEMS) {
-      const cells = new RegExp(`^${name} +${claim.cap} .*`, 'm').exec(toured.out)![0].split(/  +/);
+      const cells = new RegExp(`^${name} +${claim.cap}.*`, 'm').exec(toured.out)![0].split(/  +/);
       expect(cells).toHaveLength(8);
-      expect(cells.join()).not.toMatch(/not (claimed|seen|run)/);
+      for (const cell of cells.slice(2)) expect(cell).toMatch(/^(holds\*?|given up|n\/a)$/);
     }
   });
 
   test('writes a page for the price of each choice, which the index links', () => {
-    const index = readFileSync(join(cwd, 'reports/index.html'), 'utf8');
     for (const { name, claim } of SYSTEMS) {
-      const page = new RegExp(`its price: reports/(case-${name}\\+.*)`).exec(toured.out)![1]!;
-      expect(index.includes(`href="${page}">given up: see one`), name).toBe(true);
-      const html = readFileSync(join(cwd, 'reports', page), 'utf8');
-      expect(html.includes(`Allowed as the price of ${claim.cap}`), name).toBe(true);
-      expect(html.includes('triggered by a partition.</h1>'), name).toBe(true);
+      const links = read('index.html').matchAll(new RegExp(`href="(case-${name}\\+[^"]*)">given up: see one`, 'g'));
+      const pages = [...links].map(([, page = '']) => read(page));
+      expect(
+        pages.some((html) => html.includes(`Allowed as the price of ${claim.cap}`)),
+        name,
+      ).toBe(true);
+      for (const html of pages) expect(html.includes('triggered by a partition.</h1>'), name).toBe(true);
     }
-  });
-
-  test('shrinks its first failure, and says that the other examples are stored ones', () => {
-    const [first, ...others] = toured.out.match(/Found with seed \d+\. [^:]*/g)!;
-    expect(first).toMatch(/Shrunk in \d+ runs/);
-    for (const line of others) expect(line).toContain('Its stored example, replayed');
   });
 
   test('each claimed property holds in the first table of the report, and links only bugs of its system', () => {
@@ -89,40 +92,37 @@ describe('capcheck tour', () => {
         expect(link).toMatch(new RegExp(`case-${/system-([\w-]+)\.html/.exec(row)?.[1]}[-+]`));
   });
 
-  test('finds a bug in every system, and writes its page, which the index links', () => {
-    const pages = [...toured.out.matchAll(/ {2}([\w-]+) --variant .*\n.*\n +report: reports\/(case-\1-.*\.html)/g)];
-    expect(new Set(pages.map(([, system]) => system))).toEqual(new Set(SYSTEMS.map(({ name }) => name)));
-    const index = readFileSync(join(cwd, 'reports/index.html'), 'utf8');
-    for (const [, , page = ''] of pages) {
-      expect(existsSync(join(cwd, 'reports', page))).toBe(true);
-      expect(index.includes(page)).toBe(true);
+  test('has a bug of every system in the index, and marks those that it did not find itself as stored', () => {
+    const found = [...prose.matchAll(/^ {2}([\w-]+) --variant /gm)].map(([, system]) => system);
+    const rows = between(read('index.html'), '<caption>Injected bugs', '</table>').split('</tr>').slice(1, -1);
+    expect(rows).toHaveLength(SYSTEMS.length);
+    for (const { name } of SYSTEMS) {
+      const row = rows.find((one) => one.includes(`<th scope="row">${name} `))!;
+      expect(existsSync(join(cwd, 'reports', /href="(case-[^"]*)"/.exec(row)![1]!)), name).toBe(true);
+      expect(row.includes('stored example'), name).toBe(!found.includes(name));
     }
     expect(readdirSync(join(cwd, 'reports/cases')).filter((name) => name.endsWith('.html'))).toEqual([]);
   });
 
-  test('describes the cause of each failure, in the same words on the console, on its page and in a replay', async () => {
-    const found = [
-      ...toured.out.matchAll(
-        /Found with seed \d+\. [^:]*: (.*)\n +report: reports\/case-(.*)\.html\n +reproduce: npx capcheck (.*)/g,
-      ),
-    ];
-    expect(found).toHaveLength(toured.out.match(/ --variant /g)!.length);
-    for (const [, headline = '', name, command = ''] of found) {
-      const { plan, shrunk } = readCase(join(cwd, `reports/cases/${name}.json`));
+  test('shows the failure that each search found, in the same words on the console, on its page and in a replay', async () => {
+    const found = [...prose.matchAll(/Found with seed (\d+), [^:]*: (.*)\n +report: reports\/case-(.*)\.html/g)];
+    expect(found).toHaveLength(4);
+    for (const [, seed, headline = '', name] of found) {
+      const caseFile = `reports/cases/${name}.json`;
+      const { plan, shrunk } = readCase(join(cwd, caseFile));
+      expect(plan.seed).toBe(Number(seed));
       expect(shrunk?.end).toBe('minimal');
       const needsNothing = plan.faults.length === 0 && shrunk?.conditions === undefined;
       expect(headline).toMatch(needsNothing ? /; no fault was required\.$/ : /; triggered by .*\.$/);
-      expect(readFileSync(join(cwd, `reports/case-${name}.html`), 'utf8').includes(`>${headline}</h1>`)).toBe(true);
+      expect(read(`case-${name}.html`).includes(`>${headline}</h1>`)).toBe(true);
       // The sources have another code version than the build, so this replay would mark the overview as outdated.
-      expect((await runCliIn(cwd, [...command.split(' '), '--out', 'replayed'])).out).toContain(headline);
+      expect((await runCliIn(cwd, ['replay', caseFile, '--out', 'replayed'])).out).toContain(headline);
     }
   });
 
   test('ends with the correct systems, whose guarantees all hold', () => {
     expect(toured.code).toBe(0);
-    for (const { name, claim } of SYSTEMS)
-      expect(toured.out).toMatch(new RegExp(` ${name} \\(\\w+, (stated|inferred)\\): ${claim.cap} holds; `));
-    expect(toured.out).toContain('No guarantee was violated in ');
+    expect(toured.out).toMatch(/^No guarantee was violated in \d+ runs without injected bugs\./m);
   });
 
   test('tests the choice of each system on enough requests', () => {

@@ -146,7 +146,7 @@ export interface System extends Pick<FaultField, 'primaries' | 'whyImmune' | 'fa
   readonly title: string;
   readonly claim: Claim;
   readonly variants: readonly Variant[];
-  /** Names of the variants that `capcheck tour` shows. A few seeds should reveal their bugs. Default: the first. */
+  /** Names of the variants in the report of `capcheck tour`. A few seeds should reveal their bugs. Default: the first. */
   readonly tourVariants?: readonly string[];
   /** Set for a model of a real system. */
   readonly original?: Original;

@@ -31,7 +31,7 @@ export const VERDICT_OF_STATUS = {
 } as const;
 
 /** What a report stores about a case. Plain data. */
-export interface CaseEntry extends Pick<FailureCase, 'caseFile' | 'result'> {
+export interface CaseEntry extends Pick<FailureCase, 'caseFile' | 'result' | 'isStored'> {
   /** The code on which it was found. */
   readonly codeVersion?: string | undefined;
   /** The path of its failure report, relative to the index; that of the case, if there was no time to write one. */
@@ -102,6 +102,8 @@ export interface FailureCase {
   /** Version of the code that ran it, if known. */
   readonly codeVersion?: string;
   readonly result: RunResult;
+  /** Whether it is an example that comes with capcheck, and was replayed instead of found. */
+  readonly isStored?: true;
   /** Record of shrinking, if the case was shrunk. */
   readonly shrunk?: ShrunkFrom;
   /** Result of `capcheck explain`, if there is one. */

@@ -221,7 +221,7 @@ export function linkCases(systems: readonly SystemFacts[], failures: readonly Fa
   const uses = new Map<string, number>();
   const sorted = failures.toSorted((a, b) => compareTexts([a.caseFile], [b.caseFile]));
   return sorted.map((failure) => {
-    const { caseFile, codeVersion, result } = failure;
+    const { caseFile, codeVersion, result, isStored } = failure;
     const facts = systems.find(({ name }) => name === result.system);
     const view = caseViewOf(failure, facts);
     const name = casePageName(result);
@@ -232,6 +232,7 @@ export function linkCases(systems: readonly SystemFacts[], failures: readonly Fa
       caseFile,
       codeVersion,
       result,
+      ...(isStored && { isStored }),
       page: use === 1 ? name : name.replace(/\.html$/, `_${use}.html`),
       headline: failureHeadline(failure, facts),
       witness: witnessText(view),

@@ -95,6 +95,8 @@ export interface CapCell {
   readonly instead?: Kept | undefined;
   /** Why the cell has neither, in a word or two. */
   readonly whyAbsent: string;
+  /** Whether `whyAbsent` is the claim's own reason why the property does not apply. */
+  readonly isInapplicable: boolean;
 }
 
 export interface CapColumn extends Omit<Property, 'name'> {
@@ -171,11 +173,13 @@ export function summarizeClaim(
       column.name === 'choices'
         ? keptAvailability(claim, guarantees, halves, judgement)
         : keptProperty(claim, guarantees, column.name);
-    if (payer !== undefined)
-      return { kept, givenUp: payer.price, whyAbsent: hasOpenFailure ? 'no price: a failure is open' : 'not measured' };
+    if (payer !== undefined) {
+      const whyAbsent = hasOpenFailure ? 'no price: a failure is open' : 'not measured';
+      return { kept, givenUp: payer.price, whyAbsent, isInapplicable: false };
+    }
     const instead =
       kept === undefined && column.name === 'linearizability' ? keptInstead(claim, guarantees) : undefined;
-    return { kept, givenUp: undefined, ...(instead && { instead }), whyAbsent: whyUnclaimed(claim, column) };
+    return { kept, givenUp: undefined, ...(instead && { instead }), ...whyUnclaimed(claim, column) };
   };
   return {
     ...score,
@@ -300,10 +304,15 @@ function scopeOf(guarantee: Guarantee | undefined, measure: ChoiceMeasure | unde
 /** The column that each choice gives up. */
 const GIVEN_UP: Readonly<Record<CapChoice, CapColumn['name']>> = { CP: 'choices', AP: 'linearizability' };
 
-function whyUnclaimed({ cap, doesNotApply }: ClaimOutline, { name }: CapColumn): string {
-  if (name !== 'choices') return doesNotApply?.[name] ?? 'not claimed';
+function whyUnclaimed(
+  { cap, doesNotApply }: ClaimOutline,
+  { name }: CapColumn,
+): Pick<CapCell, 'whyAbsent' | 'isInapplicable'> {
   // Reports before 1.5 stored too little of a claim.
-  return cap === undefined ? 'no CAP choice' : 'not recorded';
+  if (name === 'choices')
+    return { whyAbsent: cap === undefined ? 'no CAP choice' : 'not recorded', isInapplicable: false };
+  const reason = doesNotApply?.[name];
+  return { whyAbsent: reason ?? 'not claimed', isInapplicable: reason !== undefined };
 }
 
 function standingOf(claimed: readonly Guarantee[], all: readonly GuaranteeSummary[]): Standing | undefined {

@@ -119,6 +119,8 @@ function CaughtText({ results, cases, guarantee }: Pick<Expected, 'results' | 'c
   const runs = results.length;
   const caught = results.filter((result) => violates(result, guarantee)).length;
   const caughtOtherwise = results.filter(isViolated).length - caught;
+  if (runs === 1 && cases.some(({ isStored, result }) => isStored && result.digest === results[0]!.digest))
+    return <span class="measure">in a stored example</span>;
   if (caught === 0 && cases.some(({ result }) => violates(result, guarantee)))
     return <span class="measure">in the saved case</span>;
   if (runs === 0) return <span class="quiet">not run</span>;

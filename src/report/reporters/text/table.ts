@@ -22,22 +22,13 @@ export function formatTable(
   });
 }
 
-const TITLE_WIDTH = 9;
+const TITLE_WIDTH = 7;
 
 /** The head of a table, with its titles broken into short lines, so that they don't widen the columns. */
 export function stackTitles(titles: readonly string[]): readonly (readonly string[])[] {
   const stacks = titles.map((title) => wrapAnsi(title, TITLE_WIDTH).split('\n'));
   const height = Math.max(...stacks.map(({ length }) => length));
   return Array.from({ length: height }, (_, line) => stacks.map((stack) => stack.at(line - height) ?? ''));
-}
-
-const CELL_WIDTH = 16;
-
-/** A row as several, with its long cells broken between words. */
-export function wrapCells(cells: readonly string[]): readonly (readonly string[])[] {
-  const stacks = cells.map((cell) => wrapAnsi(cell, CELL_WIDTH).split('\n'));
-  const height = Math.max(...stacks.map(({ length }) => length));
-  return Array.from({ length: height }, (_, line) => stacks.map((stack) => stack[line] ?? ''));
 }
 
 /** Breaks a long line between words. The later parts are indented by `hanging` columns. */
