@@ -86,7 +86,7 @@ describe('capcheck tour', () => {
     const rows = rowsOf(between(index, '<table', '</table>')).slice(1);
     expect(rows).toHaveLength(SYSTEMS.length);
     for (const cell of rows.flatMap((row) => row.slice(2, 8)))
-      expect(cell).toMatch(/^✓ holds|^given up: see one |^\w+ \w+$/);
+      expect(cell).toMatch(/^✓ holds|^given up: see one |^\w+ \w+( instead, .* holds)?$/);
     for (const row of between(index, '<tbody', '</tbody>').split('</tr>'))
       for (const [link] of row.matchAll(/href="case-[^"]*/g))
         expect(link).toMatch(new RegExp(`case-${/system-([\w-]+)\.html/.exec(row)?.[1]}[-+]`));
