@@ -107,6 +107,18 @@ describe.skipIf(!HAS_CHROMIUM)(`samples in a browser (skipped where there is no 
     await page.locator('#pin-place').waitFor({ state: 'hidden' });
   });
 
+  test('the keys of the timeline work after a click on a citation', async () => {
+    const page = await visit(CART, { isFolded: true });
+    const [where, pinned] = [page.locator('#tools-place .where'), page.locator('#pin-place h3')];
+    await page.locator('.sequence a[href^="#near"]').first().click();
+    await page.locator('.timeline:focus').waitFor();
+    const before = { where: await where.innerText(), pinned: await pinned.innerText() };
+    await page.keyboard.press('+');
+    await expect.poll(() => where.innerText()).not.toBe(before.where);
+    await page.keyboard.press('n');
+    await expect.poll(() => pinned.innerText()).not.toBe(before.pinned);
+  });
+
   test('a click on a bar pins it, and stays at the timeline', async () => {
     const page = await visit(CYCLE);
     await page.locator('[data-cited=B] .bar').click();

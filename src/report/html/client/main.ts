@@ -54,7 +54,12 @@ function followLinks(state: PageState): void {
     reveal('#timeline');
     state.pinAndShow(Number(index));
     // The browser is about to scroll to the link's target, which is for readers without JavaScript.
-    requestAnimationFrame(() => elementById('timeline').scrollIntoView());
+    requestAnimationFrame(() => {
+      const section = elementById('timeline');
+      section.scrollIntoView();
+      // The keys work only where the focus is.
+      section.querySelector<HTMLElement>('.timeline')?.focus({ preventScroll: true });
+    });
   };
   addEventListener('hashchange', follow);
   document.addEventListener('click', (event) => {
