@@ -1,4 +1,4 @@
-// The plan of a run as the fragment of a URL. A link holds only names and numbers, and names are only looked up.
+// A run or an experiment as the fragment of a URL. A link holds only names and numbers, and names are only looked up.
 import { parseCount, parseSeed } from '../src/cli/options/arguments.ts';
 import { DEFAULT_OPERATIONS, type PlanRequest } from '../src/definition/plan.ts';
 import { show } from '../src/history/history-error.ts';
@@ -18,8 +18,16 @@ export interface RunRequest extends Omit<PlanRequest, 'scenario'> {
   /** Ids of drawn faults. */
   readonly removed: readonly number[];
   readonly added: readonly AddedPartition[];
-  /** In an edited plan, the variant whose run gave the faults. An ambush reacts to the servers, so it depends on that. */
-  readonly faultsOf?: string | null;
+  /** In an edited plan, whose run gave the faults. An ambush reacts to the servers, so it depends on that. */
+  readonly faultsOf?: FaultsSource;
+}
+
+/** A system with its settings, and a variant. */
+export type FaultsSource = Pick<PlanRequest, 'system' | 'variant'>;
+
+export interface ExperimentRequest {
+  readonly system: string;
+  readonly experiment: string;
 }
 
 export interface Link {
@@ -42,6 +50,7 @@ const FIELDS = [
   'remove',
   'partition',
   'faults-of',
+  'faults-of-system',
   'digest',
 ] as const;
 const PARTITION = /^([^,@]+(?:,[^,@]+)*)@(\d{1,9})-(\d{1,9})$/;
@@ -58,7 +67,9 @@ export function formatLink({ request, digest }: Link): string {
   if (removed.length > 0) fields.set('remove', removed.join(','));
   for (const { side, fromMillis, toMillis } of added)
     fields.append('partition', `${[side].flat().join(',')}@${fromMillis}-${toMillis}`);
-  if (faultsVariantOf(request) !== variant) fields.set('faults-of', faultsVariantOf(request) ?? '');
+  const source = faultsSourceOf(request);
+  if (source.variant !== variant) fields.set('faults-of', source.variant ?? '');
+  if (source.system !== system) fields.set('faults-of-system', source.system);
   if (digest !== undefined) fields.set('digest', digest);
   return `#${fields.toString().replaceAll('%2C', ',').replaceAll('%40', '@')}`;
 }
@@ -87,18 +98,42 @@ export function parseLink(fragment: string): Link | undefined {
     throw new UsageError(`invalid digest ${show(digest)}: expected 16 hexadecimal digits.`);
   const partitions = fields.getAll('partition');
   if (partitions.length > MAX_PARTITIONS) throw new UsageError(`more than ${MAX_PARTITIONS} partitions.`);
+  const variant = fields.get('variant');
   const request: RunRequest = {
     system,
-    variant: fields.get('variant'),
+    variant,
     preset: fields.get('faults') ?? (outsideFaultModel === null ? 'everything' : 'none'),
     outsideFaultModel,
     seed: parseSeed('seed', fields.get('seed') ?? '1'),
     operations: parseCount('ops', fields.get('ops') ?? String(DEFAULT_OPERATIONS), MAX_OPERATIONS),
     removed: (fields.get('remove')?.split(',') ?? []).map((id) => parseSeed('fault id', id)),
     added: partitions.map(parsePartition),
-    ...(fields.has('faults-of') && { faultsOf: fields.get('faults-of') || null }),
+    faultsOf: {
+      system: fields.get('faults-of-system') ?? system,
+      variant: (fields.get('faults-of') ?? variant) || null,
+    },
   };
   return { request, ...(digest !== null && { digest }) };
+}
+
+/** Such as `#system=spanner&experiment=commit-wait`. */
+export function formatExperimentLink(request: ExperimentRequest): string {
+  return `#${new URLSearchParams({ ...request }).toString()}`;
+}
+
+/**
+ * Reverses `formatExperimentLink`.
+ *
+ * @returns undefined for a fragment that names no experiment
+ * @throws UsageError or UnknownNameError for a missing or further field
+ */
+export function parseExperimentLink(fragment: string): ExperimentRequest | undefined {
+  const fields = new URLSearchParams(fragment.replace(/^#/, ''));
+  const [system, experiment] = [fields.get('system'), fields.get('experiment')];
+  if (experiment === null) return undefined;
+  for (const name of fields.keys()) parseName('field of an experiment', name, ['system', 'experiment']);
+  if (system === null) throw new UsageError('missing field "system".');
+  return { system, experiment };
 }
 
 function parsePartition(text: string): AddedPartition {
@@ -114,7 +149,8 @@ export function isEdited({ removed, added }: RunRequest): boolean {
   return removed.length + added.length > 0;
 }
 
-/** The variant whose run gives the faults of a request. Once they are edited, another variant meets the same ones. */
-export function faultsVariantOf(request: RunRequest): string | null {
-  return isEdited(request) && request.faultsOf !== undefined ? request.faultsOf : request.variant;
+/** Whose run gives the faults of a request. Once they are edited, other variants and settings meet the same ones. */
+export function faultsSourceOf(request: RunRequest): FaultsSource {
+  const { system, variant, faultsOf } = request;
+  return isEdited(request) && faultsOf !== undefined ? faultsOf : { system, variant };
 }

@@ -4,12 +4,14 @@ import type { VerdictKind } from '../src/checkers/core/verdict.ts';
 import type { CheckOptions } from '../src/cli/check/check-options.ts';
 import type { SettingFacts } from '../src/definition/systems/designs.ts';
 import type { Variant } from '../src/definition/systems/system.ts';
-import type { RunRequest } from './link.ts';
+import type { JudgedExperiment } from '../src/report/comparison/judge-experiment.ts';
+import type { ExperimentRequest, RunRequest } from './link.ts';
 
 export type Job =
   | { readonly kind: 'run'; readonly request: RunRequest }
   /** Runs seeds from that of the request on, until one violates a guarantee. */
   | { readonly kind: 'search'; readonly request: RunRequest }
+  | { readonly kind: 'experiment'; readonly request: ExperimentRequest }
   | { readonly kind: 'check'; readonly file: File; readonly options: HistoryOptions };
 
 export type HistoryOptions = CheckOptions;
@@ -37,8 +39,20 @@ export interface HistoryFields {
 export type WorkerMessage =
   | { readonly kind: 'ready'; readonly catalog: Choices }
   | { readonly kind: 'progress'; readonly progress: JobProgress }
+  | Answer;
+
+/** How a job ends. */
+export type Answer =
   | { readonly kind: 'done'; readonly outcome: Outcome }
-  | { readonly kind: 'failed'; readonly message: string };
+  | { readonly kind: 'judged'; readonly outcome: ExperimentOutcome }
+  | { readonly kind: 'failed'; readonly message: string; readonly suggestions?: readonly Suggestion[] };
+
+/** Flags with which a file can be read. */
+export interface Suggestion {
+  /** The text with which its line of the advice ends. */
+  readonly command: string;
+  readonly options: HistoryOptions;
+}
 
 export interface JobProgress {
   readonly text: string;
@@ -61,6 +75,7 @@ export interface SystemChoice {
   readonly presets: readonly Described[];
   readonly incidents: readonly Described[];
   readonly outsideFaultModel: readonly Described[];
+  readonly experiments: readonly Described[];
   readonly defaults: Pick<RunRequest, 'preset' | 'operations'>;
 }
 
@@ -72,8 +87,21 @@ export interface Choices {
   readonly fields: HistoryFields;
 }
 
-/** The result of a job. */
-export interface Outcome {
+export interface ReportPage {
+  /** Self-contained. */
+  readonly html: string;
+  /** The name of downloads, without extension. */
+  readonly name: string;
+}
+
+export interface ExperimentOutcome extends ReportPage, Pick<JudgedExperiment, 'result'> {
+  readonly runs: number;
+  /** The first run of each design that violates a guarantee, if a link can describe it. */
+  readonly violations: readonly { readonly label: string; readonly request: RunRequest }[];
+}
+
+/** The result of a run or a check. */
+export interface Outcome extends ReportPage {
   readonly verdict: VerdictKind;
   /** For a run: the word for its verdict. */
   readonly standing?: Standing;
@@ -83,10 +111,7 @@ export interface Outcome {
   readonly notes: readonly string[];
   /** What the command prints about a history. */
   readonly output?: string;
-  /** The report page, self-contained. */
-  readonly html: string;
-  /** The name of downloads, without extension. */
-  readonly name: string;
+  readonly suggestions?: readonly Suggestion[];
   readonly run?: RunFacts;
 }
 

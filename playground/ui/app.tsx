@@ -1,21 +1,32 @@
 import type { VNode } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
-import { faultsVariantOf, formatLink, type Link, parseLink, type RunRequest } from '../link.ts';
+import {
+  type ExperimentRequest,
+  faultsSourceOf,
+  formatExperimentLink,
+  formatLink,
+  type Link,
+  parseExperimentLink,
+  parseLink,
+  type RunRequest,
+} from '../link.ts';
 import type { Choices, HistoryOptions, RunFacts } from '../messages.ts';
 import { Engine, type Status } from './engine.ts';
-import { DEFAULT_RUN } from './examples.ts';
+import { DEFAULT_EXPERIMENT, DEFAULT_RUN } from './examples.ts';
+import { ExperimentForm } from './experiment-form.tsx';
 import { FaultEditor } from './fault-editor.tsx';
 import { type HistoryChoice, HistoryForm, withFile } from './history-form.tsx';
-import { Result } from './result.tsx';
+import { Result, ResultBar } from './result.tsx';
 import { RunForm } from './run-form.tsx';
 
 export function App(): VNode {
   const [choices, setChoices] = useState<Choices>();
   const [status, setStatus] = useState<Status>({ kind: 'idle' });
-  const [mode, setMode] = useState<'run' | 'check'>('run');
+  const [mode, setMode] = useState<'run' | 'experiment' | 'check'>('run');
   const [link, setLink] = useState<Link>({ request: DEFAULT_RUN });
   /** Of the latest finished run. The fault editor keeps showing it during the next one. */
   const [facts, setFacts] = useState<RunFacts>();
+  const [experiment, setExperiment] = useState(DEFAULT_EXPERIMENT);
   const [checked, setChecked] = useState<HistoryChoice>({ options: {} });
   const [engine] = useState(() => new Engine(setChoices, receive));
 
@@ -39,6 +50,13 @@ export function App(): VNode {
     engine.start({ kind: 'search', request });
   }
 
+  function conduct(request: ExperimentRequest): void {
+    setMode('experiment');
+    setExperiment(request);
+    setFragment(formatExperimentLink(request));
+    engine.start({ kind: 'experiment', request });
+  }
+
   function check(choice: HistoryChoice): void {
     setMode('check');
     setChecked(choice);
@@ -52,6 +70,8 @@ export function App(): VNode {
   useEffect(() => {
     const follow = (fallback?: Link): void => {
       try {
+        const named = parseExperimentLink(location.hash);
+        if (named !== undefined) return conduct(named);
         const linked = parseLink(location.hash) ?? fallback;
         if (linked !== undefined) simulate(linked);
       } catch (error) {
@@ -81,32 +101,48 @@ export function App(): VNode {
   };
   return (
     <main class="playground" onDragOver={(event) => event.preventDefault()} onDrop={drop}>
-      <div class="controls">
-        <h1>Playground</h1>
-        <p class="help">The simulator and checkers of capcheck, running in your browser. Nothing is uploaded.</p>
-        <div class="modes" role="group" aria-label="Mode">
-          <button type="button" aria-pressed={mode === 'run'} onClick={() => change(request)}>
-            Simulate a system
-          </button>
-          <button type="button" aria-pressed={mode === 'check'} onClick={() => check(checked)}>
-            Check a history
-          </button>
+      <div class="inputs">
+        <div class="controls">
+          <h1>Playground</h1>
+          <p class="help">The simulator and checkers of capcheck, running in your browser. Nothing is uploaded.</p>
+          <div class="modes" role="group" aria-label="Mode">
+            <button type="button" aria-pressed={mode === 'run'} onClick={() => change(request)}>
+              Simulate a system
+            </button>
+            <button type="button" aria-pressed={mode === 'experiment'} onClick={() => conduct(experiment)}>
+              Run an experiment
+            </button>
+            <button type="button" aria-pressed={mode === 'check'} onClick={() => check(checked)}>
+              Check a history
+            </button>
+          </div>
+          {choices !== undefined && mode === 'run' && (
+            <RunForm systems={choices.systems} request={request} onChange={change} onSearch={search} />
+          )}
+          {choices !== undefined && mode === 'experiment' && (
+            <ExperimentForm systems={choices.systems} request={experiment} onChange={conduct} />
+          )}
+          {choices !== undefined && mode === 'check' && (
+            <HistoryForm choices={choices} choice={checked} onChange={check} />
+          )}
         </div>
-        {choices !== undefined && mode === 'run' && (
-          <RunForm systems={choices.systems} request={request} onChange={change} onSearch={search} />
+        {mode === 'run' && facts !== undefined && (
+          <FaultEditor
+            facts={facts}
+            request={request}
+            isStale={!drawsSamePlan(facts.request, request)}
+            onChange={change}
+          />
         )}
-        {choices !== undefined && mode === 'check' && (
-          <HistoryForm choices={choices} choice={checked} onChange={check} />
-        )}
+        <ResultBar status={status} />
       </div>
-      {mode === 'run' && facts !== undefined && drawsSamePlan(facts.request, request) && (
-        <FaultEditor facts={facts} request={request} onChange={change} />
-      )}
       <Result
         status={status}
         linkedDigest={mode === 'run' ? link.digest : undefined}
         onCancel={() => engine.cancel()}
-        onReset={mode === 'run' ? () => change(DEFAULT_RUN) : undefined}
+        onReset={mode === 'check' ? undefined : () => change(DEFAULT_RUN)}
+        onApply={(options) => check({ ...checked, options })}
+        onOpenRun={change}
       />
     </main>
   );
@@ -118,8 +154,9 @@ function isComplete({ spec, isolation, workload, claim }: HistoryOptions): boole
 
 /** The user's changes do not influence what a seed draws. */
 function drawsSamePlan(one: RunRequest, other: RunRequest): boolean {
-  const fields = ['system', 'seed', 'preset', 'outsideFaultModel', 'operations'] as const;
-  return fields.every((field) => one[field] === other[field]) && faultsVariantOf(one) === faultsVariantOf(other);
+  const fields = ['system', 'variant', 'seed', 'preset', 'outsideFaultModel', 'operations'] as const;
+  const [first, second] = [one, other].map((request) => ({ ...request, ...faultsSourceOf(request) }));
+  return fields.every((field) => first![field] === second![field]);
 }
 
 /** The state belongs to the router of the site. */

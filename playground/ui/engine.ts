@@ -1,12 +1,11 @@
-import type { Choices, Job, JobProgress, Outcome, WorkerMessage } from '../messages.ts';
+import type { Answer, Choices, Job, JobProgress, WorkerMessage } from '../messages.ts';
 
 /** The state of the latest job. */
 export type Status =
   | { readonly kind: 'idle' }
   | { readonly kind: 'busy'; readonly progress: JobProgress }
   | { readonly kind: 'cancelled'; readonly progress: JobProgress }
-  | { readonly kind: 'failed'; readonly message: string }
-  | { readonly kind: 'done'; readonly outcome: Outcome; readonly millis: number };
+  | (Answer & { readonly millis?: number });
 
 /** Runs jobs in a worker, one at a time. Simulations and checks never yield, so cancelling terminates the worker. */
 export class Engine {
@@ -82,6 +81,6 @@ export class Engine {
       return this.#post();
     }
     this.#job = undefined;
-    this.#onStatus(message.kind === 'done' ? { ...message, millis: performance.now() - this.#startedAt } : message);
+    this.#onStatus({ ...message, millis: performance.now() - this.#startedAt });
   }
 }

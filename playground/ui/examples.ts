@@ -1,4 +1,4 @@
-import type { RunRequest } from '../link.ts';
+import type { ExperimentRequest, RunRequest } from '../link.ts';
 import type { HistoryOptions } from '../messages.ts';
 
 /** The run of a page without a link. A browser test checks that it still fails. */
@@ -12,6 +12,8 @@ export const DEFAULT_RUN: RunRequest = {
   removed: [],
   added: [],
 };
+
+export const DEFAULT_EXPERIMENT: ExperimentRequest = { system: 'dynamo', experiment: 'overlapping-quorums' };
 
 interface ExampleHistory {
   readonly title: string;

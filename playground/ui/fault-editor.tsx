@@ -1,25 +1,36 @@
 import type { VNode } from 'preact';
+import { useState } from 'preact/hooks';
 import { countOf } from '../../src/history/text/plain-text.ts';
 import { MICROS_PER_MILLI, MICROS_PER_SECOND } from '../../src/support/units.ts';
-import { type AddedPartition, faultsVariantOf, isEdited, type RunRequest } from '../link.ts';
+import { type AddedPartition, faultsSourceOf, isEdited, type RunRequest } from '../link.ts';
 import type { FaultRow, RunFacts } from '../messages.ts';
 import { NumberField, numberIn } from './fields.tsx';
 
 interface Props {
   readonly facts: RunFacts;
   readonly request: RunRequest;
+  /** Whether `facts` are those of another plan. The editor then keeps its place, so that the page doesn't jump. */
+  readonly isStale: boolean;
   readonly onChange: (request: RunRequest) => void;
 }
 
+/** With more faults, they are grouped by kind. An ambush has hundreds. */
+const MAX_UNGROUPED = 12;
+
 /** The faults of the plan on a time axis. Each can be switched off, and partitions can be added. */
-export function FaultEditor({ facts, request: shown, onChange }: Props): VNode {
-  const request = { ...shown, faultsOf: faultsVariantOf(shown) };
+export function FaultEditor({ facts, request: current, isStale, onChange }: Props): VNode {
+  const shown = isStale ? facts.request : current;
+  const request = { ...shown, faultsOf: faultsSourceOf(shown) };
   const { drawn, healMicros } = facts;
   const { removed, added } = request;
-  const toggle = (id: number): void =>
-    onChange({ ...request, removed: removed.includes(id) ? removed.filter((one) => one !== id) : [...removed, id] });
+  const toggle = (faults: readonly FaultRow[]): void => {
+    const ids = new Set(faults.map(({ id }) => id));
+    const off = new Set(removed);
+    onChange({ ...request, removed: [...(ids.isSubsetOf(off) ? off.difference(ids) : off.union(ids))] });
+  };
+  const rows = { removed, healMicros, onToggle: toggle };
   return (
-    <section class="faults" aria-labelledby="fault-schedule">
+    <section class="faults" aria-labelledby="fault-schedule" inert={isStale}>
       <div class="heading">
         <h2 id="fault-schedule">Fault schedule</h2>
         {(removed.length < drawn.length || added.length > 0) && (
@@ -41,6 +52,7 @@ export function FaultEditor({ facts, request: shown, onChange }: Props): VNode {
         {drawn.length + added.length === 0
           ? 'This plan has no faults.'
           : `${countOf(drawn.length + added.length - removed.length, 'fault')}. Clear one to run without it. The heal is at ${secondsOf(healMicros)} s.`}
+        {isEdited(request) && ' Edits last until you change the system, the faults, the seed or the operations.'}
       </p>
       <ul>
         {added.map((partition, i) => (
@@ -57,18 +69,70 @@ export function FaultEditor({ facts, request: shown, onChange }: Props): VNode {
             </FaultLine>
           </li>
         ))}
-        {drawn.map((fault) => (
-          <li key={fault.id} class={removed.includes(fault.id) ? 'removed' : undefined}>
-            <label>
-              <FaultLine fault={fault} healMicros={healMicros}>
-                <input type="checkbox" checked={!removed.includes(fault.id)} onChange={() => toggle(fault.id)} />
-              </FaultLine>
-            </label>
-          </li>
-        ))}
+        {drawn.length <= MAX_UNGROUPED ? (
+          <DrawnRows faults={drawn} {...rows} />
+        ) : (
+          [...Map.groupBy(drawn, ({ kind }) => kind)].map(([kind, faults]) => (
+            <KindGroup key={kind} faults={faults} {...rows} />
+          ))
+        )}
       </ul>
       <PartitionForm facts={facts} onAdd={(partition) => onChange({ ...request, added: [...added, partition] })} />
     </section>
+  );
+}
+
+interface RowsProps {
+  readonly faults: readonly FaultRow[];
+  readonly removed: readonly number[];
+  readonly healMicros: number;
+  /** Removes these faults or, if all of them are removed, restores them. */
+  readonly onToggle: (faults: readonly FaultRow[]) => void;
+}
+
+function DrawnRows({ faults, removed, healMicros, onToggle }: RowsProps): VNode[] {
+  return faults.map((fault) => (
+    <li key={fault.id} class={removed.includes(fault.id) ? 'removed' : undefined}>
+      <label>
+        <FaultLine fault={fault} healMicros={healMicros}>
+          <input type="checkbox" checked={!removed.includes(fault.id)} onChange={() => onToggle([fault])} />
+        </FaultLine>
+      </label>
+    </li>
+  ));
+}
+
+/** All faults of one kind in one row, which opens to show each. */
+function KindGroup(props: RowsProps): VNode {
+  const { faults, removed, healMicros, onToggle } = props;
+  const { kind } = faults[0]!;
+  const kept = faults.filter(({ id }) => !removed.includes(id));
+  const [isOpen, setOpen] = useState(false);
+  return (
+    <li class="kind">
+      <span class="fault">
+        <input
+          type="checkbox"
+          aria-label={`All faults of the kind ${kind}`}
+          checked={kept.length > 0}
+          indeterminate={kept.length > 0 && kept.length < faults.length}
+          onChange={() => onToggle(faults)}
+        />
+        <button type="button" class="link" aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
+          {kind}
+        </button>
+        <span class="help time">
+          {kept.length < faults.length && `${kept.length} of `}
+          {faults.length}
+        </span>
+        <Track faults={kept} healMicros={healMicros} />
+      </span>
+      {isOpen && (
+        <ul>
+          <DrawnRows {...props} />
+        </ul>
+      )}
+    </li>
   );
 }
 
@@ -90,8 +154,7 @@ interface LineProps {
 }
 
 function FaultLine({ fault, healMicros, children }: LineProps): VNode {
-  const { kind, group, where, atMicros, durationMicros } = fault;
-  const percent = (micros: number): string => `${(100 * micros) / healMicros}%`;
+  const { kind, where, atMicros, durationMicros } = fault;
   return (
     <span class="fault">
       {children}
@@ -102,9 +165,23 @@ function FaultLine({ fault, healMicros, children }: LineProps): VNode {
         {secondsOf(atMicros).toFixed(1)}–
         {secondsOf(Math.min(atMicros + durationMicros, Math.max(healMicros, atMicros))).toFixed(1)} s
       </span>
-      <span class="track">
-        <span class={group} style={{ left: percent(atMicros), width: percent(durationMicros) }} />
-      </span>
+      <Track faults={[fault]} healMicros={healMicros} />
+    </span>
+  );
+}
+
+interface TrackProps {
+  readonly faults: readonly Omit<FaultRow, 'id'>[];
+  readonly healMicros: number;
+}
+
+function Track({ faults, healMicros }: TrackProps): VNode {
+  const percent = (micros: number): string => `${(100 * micros) / healMicros}%`;
+  return (
+    <span class="track">
+      {faults.map(({ group, atMicros, durationMicros }, i) => (
+        <span key={i} class={group} style={{ left: percent(atMicros), width: percent(durationMicros) }} />
+      ))}
     </span>
   );
 }

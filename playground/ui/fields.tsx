@@ -1,5 +1,5 @@
-import type { ComponentChildren, VNode } from 'preact';
-import { useId } from 'preact/hooks';
+import type { ComponentChildren, RefObject, VNode } from 'preact';
+import { useId, useLayoutEffect, useRef } from 'preact/hooks';
 
 interface SelectProps {
   readonly label: string;
@@ -58,16 +58,36 @@ interface NumberProps {
   readonly min: number;
   readonly max: number;
   readonly step?: number;
+  /** A change resets the field to `initial`. */
+  readonly version?: string;
 }
 
 /** A field that its form validates and reads. It keeps what the user types until `initial` changes. */
-export function NumberField({ label, initial, ...input }: NumberProps): VNode {
+export function NumberField({ label, initial, version, ...input }: NumberProps): VNode {
+  const field = useInitialText<HTMLInputElement>(String(initial), version);
   return (
     <label class="field">
       {label}
-      <input key={initial} type="number" required defaultValue={String(initial)} {...input} />
+      <input ref={field} type="number" required {...input} />
     </label>
   );
+}
+
+/**
+ * A reference that puts `text` in its field whenever that or `version` changes. The element stays the same: replacing
+ * it would take the focus from a user who is just moving there.
+ */
+export function useInitialText<Input extends HTMLInputElement | HTMLTextAreaElement>(
+  text: string,
+  version?: string,
+): RefObject<Input | null> {
+  const field = useRef<Input>(null);
+  useLayoutEffect(() => {
+    if (field.current === null) return;
+    field.current.value = text;
+    field.current.setCustomValidity('');
+  }, [text, version]);
+  return field;
 }
 
 export function numberIn(form: HTMLFormElement, name: string): number {
@@ -76,4 +96,8 @@ export function numberIn(form: HTMLFormElement, name: string): number {
 
 export function namesOf(items: readonly { readonly name: string }[]): readonly string[] {
   return items.map(({ name }) => name);
+}
+
+export function sentence(text: string): string {
+  return `${text.charAt(0).toUpperCase()}${text.slice(1).replace(/\.$/, '')}.`;
 }

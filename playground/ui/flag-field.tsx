@@ -2,6 +2,7 @@ import type { VNode } from 'preact';
 import { useId } from 'preact/hooks';
 import type { Typed } from '../../src/cli/options/option.ts';
 import type { Field } from '../messages.ts';
+import { useInitialText } from './fields.tsx';
 
 interface Props {
   readonly field: Field;
@@ -14,6 +15,7 @@ interface Props {
 export function FlagField({ field, value, onChange }: Props): VNode {
   const { flag, argument, help, isRepeated } = field;
   const id = useId();
+  const box = useInitialText<HTMLInputElement & HTMLTextAreaElement>([value ?? []].flat().join('\n'));
   const described = { id, 'aria-describedby': `${id}-help` };
   const label = (
     <label for={id}>
@@ -22,7 +24,7 @@ export function FlagField({ field, value, onChange }: Props): VNode {
   );
   const description = (
     <p id={`${id}-help`} class="help">
-      {isRepeated ? `${help.replace(' (repeatable)', '')}; one on each line` : help}
+      {isRepeated ? `${help.replace(' (repeatable)', '')}; Shift+Enter adds a line` : help}
     </p>
   );
   if (argument === undefined) {
@@ -39,18 +41,29 @@ export function FlagField({ field, value, onChange }: Props): VNode {
     );
   }
 
-  const text = [value ?? []].flat().join('\n');
   const enter = ({ currentTarget }: { readonly currentTarget: { readonly value: string } }): void => {
-    const lines = currentTarget.value.split('\n').flatMap((line) => line.trim() || []);
-    if (lines.length === 0) onChange(undefined);
-    else onChange(isRepeated ? lines : lines[0]);
+    const lines = currentTarget.value.split('\n').flatMap((line) => unquoted(line.trim(), flag) || []);
+    const entered = isRepeated && lines.length > 0 ? lines : lines[0];
+    // After Enter, leaving the field reports the same change again.
+    if (JSON.stringify(entered) !== JSON.stringify(value)) onChange(entered);
   };
-  const input = { ...described, defaultValue: text, placeholder: argument, spellcheck: false, onChange: enter };
+  const onKeyDown = (event: KeyboardEvent): void => {
+    if (event.key !== 'Enter' || event.shiftKey || event.isComposing) return;
+    event.preventDefault();
+    enter({ currentTarget: box.current! });
+  };
+  const input = { ...described, ref: box, placeholder: argument, spellcheck: false, onChange: enter };
   return (
     <div class="field">
       {label}
-      {isRepeated ? <textarea key={text} rows={1} {...input} /> : <input key={text} {...input} />}
+      {isRepeated ? <textarea rows={1} onKeyDown={onKeyDown} {...input} /> : <input {...input} />}
       {description}
     </div>
   );
+}
+
+/** A value that was copied from a command may come with its flag, and with the quotes for the shell. */
+function unquoted(text: string, flag: string): string {
+  const word = text.replace(new RegExp(`^${flag}[ =]+`), '');
+  return /^'.*'$/.test(word) ? word.slice(1, -1).replaceAll(String.raw`'\''`, "'") : word;
 }

@@ -1,9 +1,10 @@
-import type { VNode } from 'preact';
+import type { ComponentChildren, VNode } from 'preact';
 import { useEffect, useMemo, useState } from 'preact/hooks';
 import { countOf, countText, listText } from '../../src/history/text/plain-text.ts';
 import { VerdictMark } from '../../src/report/html/document.tsx';
-import { formatLink } from '../link.ts';
-import type { Outcome, RunFacts } from '../messages.ts';
+import { ResultMark } from '../../src/report/html/overview/result-mark.tsx';
+import { formatLink, type RunRequest } from '../link.ts';
+import type { ExperimentOutcome, HistoryOptions, Outcome, ReportPage, RunFacts, Suggestion } from '../messages.ts';
 import type { Status } from './engine.ts';
 
 interface Props {
@@ -12,14 +13,18 @@ interface Props {
   readonly linkedDigest: string | undefined;
   readonly onCancel: () => void;
   readonly onReset: (() => void) | undefined;
+  /** Checks the file again, with suggested flags. */
+  readonly onApply: (options: HistoryOptions) => void;
+  readonly onOpenRun: (request: RunRequest) => void;
 }
 
 /** The progress, error or verdict of the latest job. An earlier verdict is never shown beside newer settings. */
-export function Result({ status, linkedDigest, onCancel, onReset }: Props): VNode {
+export function Result({ status, linkedDigest, onCancel, onReset, onApply, onOpenRun }: Props): VNode {
   return (
     <section class="result" aria-label="Result" aria-busy={status.kind === 'busy'}>
       <div role="status">
-        {status.kind === 'done' && <Summary {...status} linkedDigest={linkedDigest} />}
+        {status.kind === 'done' && <Summary {...status} linkedDigest={linkedDigest} onApply={onApply} />}
+        {status.kind === 'judged' && <ExperimentSummary {...status} onOpenRun={onOpenRun} />}
         {status.kind === 'cancelled' && <p class="message">Cancelled. Last step: {status.progress.text}.</p>}
         {status.kind === 'idle' && <p class="message">Choose a history and a check, or open an example.</p>}
       </div>
@@ -35,7 +40,7 @@ export function Result({ status, linkedDigest, onCancel, onReset }: Props): VNod
       {status.kind === 'failed' && (
         <div class="message">
           <p role="alert" class="error">
-            <strong>Error:</strong> {status.message}
+            <strong>Error:</strong> <Advice text={status.message} suggestions={status.suggestions} onApply={onApply} />
           </p>
           {onReset !== undefined && (
             <button type="button" onClick={onReset}>
@@ -44,18 +49,88 @@ export function Result({ status, linkedDigest, onCancel, onReset }: Props): VNod
           )}
         </div>
       )}
-      {status.kind === 'done' && <Page outcome={status.outcome} />}
+      {(status.kind === 'done' || status.kind === 'judged') && <Page {...status.outcome} />}
     </section>
   );
 }
 
-interface SummaryProps extends Pick<Props, 'linkedDigest'> {
-  readonly outcome: Outcome;
-  readonly millis: number;
+/** On a narrow screen, the result is below the controls. This bar shows it among them. */
+export function ResultBar({ status }: Pick<Props, 'status'>): VNode | null {
+  if (status.kind === 'idle') return null;
+  return (
+    <button type="button" class="result-bar" onClick={revealResult}>
+      <span>
+        {status.kind === 'done' && <VerdictMark verdict={status.outcome.standing ?? status.outcome.verdict} />}
+        {status.kind === 'judged' && <ResultMark result={status.outcome.result} />}
+        {status.kind === 'busy' && `${status.progress.text}…`}
+        {status.kind === 'cancelled' && 'Cancelled'}
+        {status.kind === 'failed' && <span class="verdict violated">Error</span>}
+      </span>
+      Show the result ↓
+    </button>
+  );
 }
 
-function Summary({ outcome, millis, linkedDigest }: SummaryProps): VNode {
-  const { verdict, standing = verdict, guarantees, operations, notes, output, run } = outcome;
+/** Scrolls to the result, unless it is beside the controls. */
+export function revealResult(): void {
+  const result = document.querySelector('.playground .result')!;
+  if (getComputedStyle(result).position !== 'sticky') result.scrollIntoView();
+}
+
+interface AdviceProps extends Pick<Props, 'onApply'> {
+  readonly text: string;
+  readonly suggestions: readonly Suggestion[] | undefined;
+}
+
+/** A text of the command, with a button after each command that it suggests. */
+function Advice({ text, suggestions = [], onApply }: AdviceProps): ComponentChildren {
+  return text.split(/(?<=\n)/).map((line) => {
+    const suggestion = suggestions.find(({ command }) => line.trimEnd().endsWith(command));
+    if (suggestion === undefined) return line;
+    return (
+      <>
+        {line}
+        <button type="button" class="primary apply" onClick={() => onApply(suggestion.options)}>
+          Check with these flags
+        </button>
+      </>
+    );
+  });
+}
+
+interface ExperimentProps extends Pick<Props, 'onOpenRun'> {
+  readonly outcome: ExperimentOutcome;
+  readonly millis?: number;
+}
+
+function ExperimentSummary({ outcome: { result, runs, violations }, millis = 0, onOpenRun }: ExperimentProps): VNode {
+  return (
+    <div class="summary">
+      <p>
+        <ResultMark result={result} />
+      </p>
+      <p class="help">
+        {countOf(runs, 'run')} in {countText(Math.round(millis))} ms
+      </p>
+      {violations.map(({ label, request }) => (
+        <p key={label} class="note">
+          {label} violated a guarantee.{' '}
+          <button type="button" class="link" onClick={() => onOpenRun(request)}>
+            Show seed {request.seed}
+          </button>
+        </p>
+      ))}
+    </div>
+  );
+}
+
+interface SummaryProps extends Pick<Props, 'linkedDigest' | 'onApply'> {
+  readonly outcome: Outcome;
+  readonly millis?: number;
+}
+
+function Summary({ outcome, millis = 0, linkedDigest, onApply }: SummaryProps): VNode {
+  const { verdict, standing = verdict, guarantees, operations, notes, output, suggestions, run } = outcome;
   const deciding = guarantees.filter((one) => one.verdict === verdict).map(({ name }) => name);
   const isNamed = verdict === 'violated' || deciding.length <= 2;
   const others = (['unknown', 'holds', 'vacuous'] as const).flatMap((kind) => {
@@ -98,14 +173,16 @@ function Summary({ outcome, millis, linkedDigest }: SummaryProps): VNode {
         // The page below explains a violation better.
         <details class="output" open={verdict !== 'violated'}>
           <summary>Output of the command</summary>
-          <pre tabIndex={0}>{output}</pre>
+          <pre tabIndex={0}>
+            <Advice text={output} suggestions={suggestions} onApply={onApply} />
+          </pre>
         </details>
       )}
     </div>
   );
 }
 
-function Page({ outcome: { html, name, run } }: { readonly outcome: Outcome }): VNode {
+function Page({ html, name, run }: ReportPage & Pick<Outcome, 'run'>): VNode {
   const page = useObjectUrl(html, 'text/html');
   return (
     <>

@@ -1,9 +1,10 @@
 import type { VNode } from 'preact';
 import { useRef } from 'preact/hooks';
 import { parseDesign } from '../../src/definition/systems/designs.ts';
-import { faultsVariantOf, formatLink, isEdited, MAX_OPERATIONS, type RunRequest } from '../link.ts';
+import { faultsSourceOf, formatLink, isEdited, MAX_OPERATIONS, type RunRequest } from '../link.ts';
 import type { SystemChoice } from '../messages.ts';
-import { namesOf, NumberField, numberIn, OptionGroup, Select } from './fields.tsx';
+import { namesOf, NumberField, numberIn, OptionGroup, Select, sentence } from './fields.tsx';
+import { revealResult } from './result.tsx';
 import { SettingFields } from './settings.tsx';
 
 interface Props {
@@ -38,7 +39,8 @@ export function RunForm({ systems, request, onChange, onSearch }: Props): VNode 
       if (numberIn(form.current!, name) !== request[name]) changes[name] = numberIn(form.current!, name);
     return Object.keys(changes).length === 0 ? changes : { ...changes, ...UNEDITED };
   };
-  const change = (changes: Partial<RunRequest>): void => onChange({ ...request, ...changes, ...typed() });
+  const change = (changes: Partial<RunRequest>): void =>
+    onChange({ ...request, faultsOf: faultsSourceOf(request), ...changes, ...typed() });
   const selectSystem = (name: string): void => {
     const { defaults } = systems.find((known) => known.name === name)!;
     compared.current = null;
@@ -51,7 +53,7 @@ export function RunForm({ systems, request, onChange, onSearch }: Props): VNode 
     if (variant === undefined) compared.current = request.variant;
     const isIncident = incidents.some((incident) => incident.name === request.preset);
     const keepsFaults = name === compared.current || isEdited(request) || isIncident;
-    if (variant === undefined || keepsFaults) change({ variant: name || null, faultsOf: faultsVariantOf(request) });
+    if (variant === undefined || keepsFaults) change({ variant: name || null });
     else change({ variant: name, preset: variant.preset!, outsideFaultModel: null });
   };
   const selectFaults = (value: string): void => {
@@ -61,11 +63,14 @@ export function RunForm({ systems, request, onChange, onSearch }: Props): VNode 
     change({ ...chosen, ...UNEDITED });
   };
 
+  // Each new run resets the fields, so that they never show numbers that it has not used.
+  const version = formatLink({ request });
   return (
     <form
       ref={form}
       onSubmit={(event) => {
         event.preventDefault();
+        revealResult();
         if (event.submitter?.getAttribute('name') !== 'search') change({});
         else onSearch({ ...request, seed: request.seed + 1, ...typed(), ...UNEDITED });
       }}
@@ -103,12 +108,18 @@ export function RunForm({ systems, request, onChange, onSearch }: Props): VNode 
       <SettingFields
         known={system?.settings ?? []}
         design={request.system}
-        onChange={(design) => change({ system: design, ...UNEDITED })}
+        onChange={(design) => change({ system: design })}
       />
-      {/* Each new run resets the fields, so that they never show numbers that it has not used. */}
-      <div class="row" key={formatLink({ request })}>
-        <NumberField label="Seed" name="seed" initial={request.seed} min={0} max={1e15} />
-        <NumberField label="Operations" name="operations" initial={request.operations} min={1} max={MAX_OPERATIONS} />
+      <div class="row">
+        <NumberField label="Seed" name="seed" initial={request.seed} min={0} max={1e15} version={version} />
+        <NumberField
+          label="Operations"
+          name="operations"
+          initial={request.operations}
+          min={1}
+          max={MAX_OPERATIONS}
+          version={version}
+        />
       </div>
       <div class="row">
         <button class="primary">Run</button>
@@ -116,8 +127,4 @@ export function RunForm({ systems, request, onChange, onSearch }: Props): VNode 
       </div>
     </form>
   );
-}
-
-function sentence(text: string): string {
-  return `${text.charAt(0).toUpperCase()}${text.slice(1).replace(/\.$/, '')}.`;
 }

@@ -1,5 +1,6 @@
 import type { VNode } from 'preact';
 import { parseDesign, type SettingFacts } from '../../src/definition/systems/designs.ts';
+import { useInitialText } from './fields.tsx';
 
 interface Props {
   readonly known: readonly SettingFacts[];
@@ -20,17 +21,42 @@ export function SettingFields({ known, design, onChange }: Props): VNode {
       <summary>
         Settings <code>{design.slice(base.length).replaceAll('@', ' ')}</code>
       </summary>
-      {known.map(({ name, type, usual }) => (
-        <label key={`${design} ${name}`} class="field">
-          {name}
-          <input
-            {...(type === 'number' ? { type: 'number', step: 'any' } : { pattern: 'true|false' })}
-            defaultValue={String(settings[name] ?? '')}
-            placeholder={usual.length > 3 ? `${usual[0]} to ${usual.at(-1)}` : usual.join(' or ')}
-            onChange={({ currentTarget }) => currentTarget.reportValidity() && set(name, currentTarget.value)}
-          />
-        </label>
+      {known.map((facts) => (
+        <SettingField
+          key={`${base} ${facts.name}`}
+          facts={facts}
+          text={String(settings[facts.name] ?? '')}
+          onChange={(text) => set(facts.name, text)}
+        />
       ))}
     </details>
+  );
+}
+
+interface FieldProps {
+  readonly facts: SettingFacts;
+  readonly text: string;
+  readonly onChange: (text: string) => void;
+}
+
+/** Beyond these limits, a number is written with an exponent, which the name of a design can't have. */
+const NUMBER = { type: 'number', step: 'any', min: -Number.MAX_SAFE_INTEGER, max: Number.MAX_SAFE_INTEGER } as const;
+
+function SettingField({ facts: { name, type, usual }, text, onChange }: FieldProps): VNode {
+  const field = useInitialText<HTMLInputElement>(text);
+  const enter = (input: HTMLInputElement): void => {
+    // A browser also accepts numbers such as `1e6` and `.5`.
+    if (input.reportValidity()) onChange(type === 'number' && input.value ? String(input.valueAsNumber) : input.value);
+  };
+  return (
+    <label class="field">
+      {name}
+      <input
+        ref={field}
+        {...(type === 'number' ? NUMBER : { pattern: 'true|false' })}
+        placeholder={usual.length > 3 ? `${usual[0]} to ${usual.at(-1)}` : usual.join(' or ')}
+        onChange={({ currentTarget }) => enter(currentTarget)}
+      />
+    </label>
   );
 }

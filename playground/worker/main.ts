@@ -6,10 +6,11 @@ import { specNames } from '../../src/checkers/linearizability/specs/catalog.ts';
 import { EXTERNAL_CONSISTENCY } from '../../src/checkers/timestamps/external-consistency.ts';
 import { DEFAULT_OPERATIONS } from '../../src/definition/plan.ts';
 import { listSettings } from '../../src/definition/systems/designs.ts';
-import { incidentsOf, supportedPresets, systemNamed } from '../../src/definition/systems/look-up.ts';
+import { incidentsOf, supportedPresets } from '../../src/definition/systems/look-up.ts';
 import type { System } from '../../src/definition/systems/system.ts';
-import type { Described, Job, JobProgress, Outcome, SystemChoice, WorkerMessage } from '../messages.ts';
+import type { Answer, Described, Job, JobProgress, SystemChoice, WorkerMessage } from '../messages.ts';
 import { checkFile } from './check.ts';
+import { conductExperiment } from './experiment.ts';
 import { historyFields } from './fields.ts';
 import { runOnce, searchSeeds } from './run.ts';
 
@@ -17,23 +18,25 @@ function send(message: WorkerMessage): void {
   postMessage(message, {});
 }
 
-function perform(job: Job): Promise<Outcome> {
+async function perform(job: Job): Promise<Answer> {
   const report = (progress: JobProgress): void => send({ kind: 'progress', progress });
   if (job.kind === 'check') return checkFile(job.file, job.options, systems, report);
+  if (job.kind === 'experiment')
+    return { kind: 'judged', outcome: await conductExperiment(systems, job.request, report) };
   const run = job.kind === 'run' ? runOnce : searchSeeds;
-  return run(systemNamed(systems, job.request.system), job.request, report);
+  return { kind: 'done', outcome: await run(systems, job.request, report) };
 }
 
 async function answer(job: Job): Promise<void> {
   try {
-    send({ kind: 'done', outcome: await perform(job) });
+    send(await perform(job));
   } catch (error) {
     send({ kind: 'failed', message: error instanceof Error ? error.message : String(error) });
   }
 }
 
 function choiceOf(system: System): SystemChoice {
-  const { name, title, claim, variants, defaults } = system;
+  const { name, title, claim, variants, experiments = [], defaults } = system;
   const described = ({ name, description }: Described): Described => ({ name, description });
   return {
     name,
@@ -45,6 +48,7 @@ function choiceOf(system: System): SystemChoice {
     presets: supportedPresets(system).map(described),
     incidents: incidentsOf(system).map(described),
     outsideFaultModel: claim.outsideFaultModel.map(described),
+    experiments: experiments.map(({ name, statement }) => ({ name, description: statement })),
     defaults: defaults ?? { preset: 'everything', operations: DEFAULT_OPERATIONS },
   };
 }

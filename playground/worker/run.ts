@@ -3,6 +3,7 @@ import { describeHalves } from '../../src/checkers/core/claims/halves.ts';
 import { choiceName } from '../../src/checkers/core/claims/judge.ts';
 import { summarizeRuns } from '../../src/checkers/core/claims/summary.ts';
 import type { Run } from '../../src/definition/run.ts';
+import { systemNamed } from '../../src/definition/systems/look-up.ts';
 import type { System } from '../../src/definition/systems/system.ts';
 import { faultIntervals } from '../../src/history/fault-intervals.ts';
 import { countOf } from '../../src/history/text/plain-text.ts';
@@ -29,9 +30,10 @@ const DIGEST_IN_NAME = 8;
 
 type Report = (progress: JobProgress) => void;
 
-export async function runOnce(system: System, request: RunRequest, report: Report): Promise<Outcome> {
+export async function runOnce(systems: readonly System[], request: RunRequest, report: Report): Promise<Outcome> {
   report({ text: `Running seed ${request.seed}` });
-  const { plan, unedited } = planOf(system, request);
+  const system = systemNamed(systems, request.system);
+  const { plan, unedited, notes: changes } = planOf(systems, request);
   const simulated = simulatePlan(system, plan, { trace: true });
   // As in `replay`: a seed requests faults, while a case only lists them.
   const { run, result } = isEdited(request) ? simulated : withSkippedFaults(system, simulated);
@@ -41,7 +43,7 @@ export async function runOnce(system: System, request: RunRequest, report: Repor
   const command = isEdited(request) ? caseCommand({}, 'replay', caseFile) : replayCommand({}, request);
   const failure: FailureCase = { caseFile, command, codeVersion: `${manifest.version}+playground`, result, run };
   const score = summarizeRuns(system.claim, [result]);
-  const notes = notesOf(score).map((line) => line.trim());
+  const notes = [...changes, ...notesOf(score).map(withoutFlags)];
   const guarantees = score.guarantees.map(({ name, verdict }) => ({ name, verdict }));
   // The CAP choice has a verdict too, which shows only where no guarantee has the same.
   if (!guarantees.some(({ verdict }) => verdict === score.verdict))
@@ -67,16 +69,23 @@ export async function runOnce(system: System, request: RunRequest, report: Repor
   };
 }
 
+/** A note of the command, with advice that can be followed in the form. */
+function withoutFlags(note: string): string {
+  return note.trim().replace(/\. [^.]*--[a-z].*/, '. Try another seed, other faults or more operations.');
+}
+
 /** The first failing run from the seed of the request on or, if there is none, the last run. */
-export async function searchSeeds(system: System, first: RunRequest, report: Report): Promise<Outcome> {
+export async function searchSeeds(systems: readonly System[], first: RunRequest, report: Report): Promise<Outcome> {
+  const system = systemNamed(systems, first.system);
   for (let tried = 0; tried < MAX_SEARCHED_SEEDS; tried++) {
     const request = { ...first, seed: first.seed + tried };
     const past = tried === 0 ? '' : `; no violation in ${countOf(tried, 'run')}`;
     report({ text: `Running seed ${request.seed}${past}`, share: tried / MAX_SEARCHED_SEEDS });
-    if (isViolated(simulatePlan(system, planOf(system, request).plan).result)) return runOnce(system, request, report);
+    if (isViolated(simulatePlan(system, planOf(systems, request).plan).result))
+      return runOnce(systems, request, report);
   }
   const last = first.seed + MAX_SEARCHED_SEEDS - 1;
-  const outcome = await runOnce(system, { ...first, seed: last }, report);
+  const outcome = await runOnce(systems, { ...first, seed: last }, report);
   return { ...outcome, notes: [`No seed from ${first.seed} to ${last} violates a guarantee.`, ...outcome.notes] };
 }
 

@@ -9,7 +9,8 @@ import type { ExperimentSide, JudgedExperiment } from '../../src/report/comparis
 import { SITUATION_TITLES } from '../../src/report/measures.ts';
 import { keptText, profileTableOf } from '../../src/report/profile-table.ts';
 import { chooseSettings } from '../../src/search/campaign/choose-settings.ts';
-import { EXPERIMENT_RUNS, settingsOfExperiment, sidesOf } from '../../src/search/campaign/experiment-settings.ts';
+import { settingsOfExperiment } from '../../src/search/campaign/experiment-settings.ts';
+import { EXPERIMENT_RUNS, sidesOf } from '../../src/search/campaign/experiment-sides.ts';
 import { drawPlan } from '../../src/search/plans/draw-plan.ts';
 import { simulatePlan } from '../../src/search/plans/run-plan.ts';
 import type { RunResult } from '../../src/search/plans/run-result.ts';

@@ -3,8 +3,11 @@ import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
+import { systems } from 'capcheck/systems';
 import { type Browser, chromium, type Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import type { Plan } from '../../src/definition/plan.ts';
+import type { JudgedExperiment } from '../../src/report/comparison/judge-experiment.ts';
 import { CHROMIUM, HAS_CHROMIUM, overflowOf } from '../helpers/report/browser.ts';
 import { runCliHere } from '../helpers/run-cli-here.ts';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';
@@ -19,6 +22,13 @@ function historyOf(read: number, change: (entry: object, i: number) => object = 
   ];
   return entries.map((entry, i) => `${JSON.stringify(change({ index: i, process: 0, ...entry }, i))}\n`).join('');
 }
+
+/** Two writes, and a stale read. */
+const TABLE = `client,op,value,start,end,status
+c1,put,1,2024-01-01T00:00:01Z,2024-01-01T00:00:02Z,ok
+c2,put,2,2024-01-01T00:00:03Z,2024-01-01T00:00:04Z,ok
+c1,get,1,2024-01-01T00:00:05Z,2024-01-01T00:00:06Z,ok
+`;
 
 describe.skipIf(!HAS_CHROMIUM)(`the playground without the site (skipped where there is no ${CHROMIUM})`, () => {
   let server: ChildProcessWithoutNullStreams;
@@ -52,18 +62,40 @@ describe.skipIf(!HAS_CHROMIUM)(`the playground without the site (skipped where t
     await verdict();
   }
 
+  /** Follows a link without loading the page again. */
+  async function follow(fragment: string): Promise<void> {
+    await page.evaluate(`new Promise((resolve) => {
+      addEventListener('hashchange', () => setTimeout(resolve), { once: true });
+      location.hash = ${JSON.stringify(fragment)};
+    })`);
+    await verdict();
+  }
+
+  async function shownPlan(): Promise<Plan> {
+    await verdict();
+    const href = (await page.getByRole('link', { name: 'Download case' }).getAttribute('href'))!;
+    return JSON.parse(await page.evaluate(`fetch(${JSON.stringify(href)}).then((reply) => reply.text())`)).plan;
+  }
+
   async function openRegisterCheck(): Promise<void> {
     await open('#system=synod&ops=5');
     await press('Check a history');
     await page.getByLabel('Check against').selectOption('spec:register');
   }
 
-  test('opens on a failure, and on a phone its faults come before the report', async () => {
+  test('opens on a failure, and on a phone keeps the verdict in view', async () => {
     await open('', 390);
     expect(await verdict()).toContain('violated');
-    const [faults, report] = await Promise.all(['.faults', 'iframe'].map((part) => page.locator(part).boundingBox()));
-    expect(faults!.y).toBeLessThan(report!.y);
     expect(await overflowOf(page)).toBe(0);
+    const isInView = async (part: string): Promise<boolean> => {
+      const { y, height } = (await page.locator(part).boundingBox())!;
+      return y >= 0 && y + height <= 900;
+    };
+    expect(await page.locator('.result-bar').innerText()).toContain('violated');
+    expect([await isInView('.result-bar'), await isInView('.summary')]).toEqual([true, false]);
+    await press('Run');
+    await verdict();
+    expect(await isInView('.summary .verdict')).toBe(true);
   });
 
   test('prints what the command prints about missing lines and unread fields', async () => {
@@ -79,14 +111,17 @@ describe.skipIf(!HAS_CHROMIUM)(`the playground without the site (skipped where t
     await page.frameLocator('iframe').getByText('"finale"').first().waitFor();
   });
 
-  test('has the notes of the command about a run', async () => {
+  test('has the notes of the command about a run, but advises no flags', async () => {
     const { out } = await runCliHere(
       ...'replay evcache --faults everything --seed 1 --ops 1 --out'.split(' '),
       temporaryFolder(),
     );
     const notes = out.match(/note: .*/g)!;
+    expect(notes.join()).toContain('--guarantee');
     await open('#system=evcache&faults=everything&seed=1&ops=1');
-    expect(await page.locator('.note').allInnerTexts()).toEqual(expect.arrayContaining(notes));
+    const shown = (await page.locator('.note').allInnerTexts()).join('\n');
+    for (const note of notes) expect(shown).toContain(note.split('. ')[0]);
+    expect(shown).not.toContain('--');
   });
 
   test('reads every member of a gzip file, and refuses a truncated one', async () => {
@@ -149,32 +184,112 @@ describe.skipIf(!HAS_CHROMIUM)(`the playground without the site (skipped where t
     expect(await page.frameLocator('iframe').locator('.reproduce code').first().innerText()).toContain([...names][2]);
   });
 
-  test('lists the faults of an ambush, and "Clear all" leaves a run without any', async () => {
-    const caseOf = async () => {
-      await verdict();
-      const href = (await page.getByRole('link', { name: 'Download case' }).getAttribute('href'))!;
-      return JSON.parse(await page.evaluate(`fetch(${JSON.stringify(href)}).then((reply) => reply.text())`)).plan;
-    };
-    await open('#system=dynamo&faults=ambush&seed=4&ops=20');
-    const { faults } = await caseOf();
-    expect(faults.length).toBeGreaterThan(1);
-    expect(await page.locator('.faults li').count()).toBe(faults.length);
-    await page.locator('.faults li input').last().uncheck();
-    expect((await caseOf()).faults).toHaveLength(faults.length - 1);
-    await press('Add partition');
-    expect((await caseOf()).faults).toHaveLength(faults.length);
-    await press('Clear all');
-    const cleared = await caseOf();
-    expect([cleared.faults, cleared.priorities]).toEqual([[], undefined]);
+  test('groups the faults of an ambush by kind, and removes one, a kind or all', async () => {
+    await open('#system=dynamo&faults=ambush&seed=1&ops=20');
+    const { faults } = await shownPlan();
+    const kinds = Map.groupBy(faults, ({ kind }) => kind);
+    expect(await page.locator('.faults li').count()).toBe(kinds.size);
+    const [kind, members] = [...kinds].find(([, all]) => all.length > 1)!;
+    const ids = members.map(({ id }) => String(id));
+    await press(kind);
+    expect(await page.locator('.kind li').count()).toBe(ids.length);
+    await page.locator('.kind li input').last().uncheck();
+    await verdict();
+    expect(ids).toContain(fields()['remove']);
+    await page.getByLabel(`All faults of the kind ${kind}`, { exact: true }).click();
+    expect((await shownPlan()).faults.filter((fault) => fault.kind === kind)).toEqual([]);
+    expect(new Set(fields()['remove']!.split(','))).toEqual(new Set(ids));
   });
 
-  test('a setting goes into the run and its link', async () => {
-    await open('#system=dynamo&faults=none&seed=1&ops=10');
+  test('"Clear all" on an ambush leaves a run that tests guarantees, for every system', async () => {
+    await open('#system=synod&ops=5');
+    for (const { name } of systems) {
+      await follow(`#system=${name}&faults=ambush&seed=1&ops=20`);
+      await press('Clear all');
+      const { faults, priorities } = await shownPlan();
+      expect([faults, priorities], name).toEqual([[], undefined]);
+      const summary = await page.locator('.summary').innerText();
+      expect(summary, name).not.toContain('did not occur');
+      expect(summary, name).toMatch(/\d holds?\b| held\./);
+    }
+  });
+
+  test('a setting keeps the edited faults', async () => {
+    await open('#system=dynamo&faults=split-brain&seed=1&ops=10');
+    await press('Clear all');
+    await press('Add partition');
+    const { faults } = await shownPlan();
     await page.getByText('Settings', { exact: true }).click();
     await page.getByLabel('writeQuorum').fill('1');
-    await page.keyboard.press('Tab');
+    await page.keyboard.press('Enter');
     await expect.poll(() => fields()['system']).toBe('dynamo@writeQuorum=1');
+    expect(faults).toHaveLength(1);
+    expect(await shownPlan()).toMatchObject({ faults, settings: { writeQuorum: 1 } });
+  });
+
+  test('Tab moves through the settings to the seed, and a click on a button is not lost', async () => {
+    await open('#system=dynamo&faults=none&seed=1&ops=10');
+    await page.getByText('Settings', { exact: true }).click();
+    await page.getByLabel('readQuorum').focus();
+    for (const value of ['1', '3e0']) {
+      await page.keyboard.type(value);
+      await page.keyboard.press('Tab');
+    }
+    await expect.poll(() => fields()['system']).toBe('dynamo@readQuorum=1@writeQuorum=3');
     expect(await page.getByLabel('System', { exact: true }).inputValue()).toBe('dynamo');
+
+    const run = page.getByRole('button', { name: 'Run', exact: true });
+    await page.evaluate('scrollTo(0, document.body.scrollHeight)');
+    await page.locator('.controls details [type=number]').last().fill('2');
+    const place = await run.boundingBox();
+    await page.getByLabel('Seed').click();
+    await page.keyboard.press('End');
+    await page.keyboard.type('7');
+    expect(await run.boundingBox()).toEqual(place);
+    await run.click();
+    await verdict();
+    expect(fields()['seed']).toBe('17');
+  });
+
+  test('an experiment has the findings of the command, and opens its failing run', async () => {
+    const { out } = await runCliHere(
+      ...'run stripe --experiment key-retention --json --out'.split(' '),
+      temporaryFolder(),
+    );
+    const { result, findings } = (JSON.parse(out) as { experiment: JudgedExperiment }).experiment;
+    await open('#system=synod&ops=5');
+    await press('Run an experiment');
+    await page.getByLabel('System').selectOption('stripe');
+    await page.getByLabel('Experiment').selectOption('key-retention');
+    expect(await verdict()).toContain(result);
+    expect(fields()).toEqual({ system: 'stripe', experiment: 'key-retention' });
+    const shown = await page.frameLocator('iframe').locator('.findings').innerText();
+    expect(findings).not.toEqual([]);
+    for (const { text } of findings) expect(shown).toContain(text);
+    await page.getByRole('button', { name: 'Show seed' }).click();
+    expect(await verdict()).toContain('violated');
+    await follow('#system=stripe&experiment=none');
+    expect(await verdict()).toContain('unknown stripe experiment "none"');
+  });
+
+  test('a button applies the advice for a table', async () => {
+    await openRegisterCheck();
+    await choose('table.csv', Buffer.from(TABLE));
+    await press('Check with these flags');
+    expect(await verdict()).toContain('violated');
+    expect(await page.getByLabel('--rename', { exact: true }).inputValue()).toBe('put=write,get=read');
+  });
+
+  test('a flag can be pasted from the advice with its quotes, and Enter applies it', async () => {
+    await openRegisterCheck();
+    await choose('table.csv', Buffer.from(TABLE));
+    const [, map, rename] = /(--map '.*') --rename ('.*')/.exec(await verdict())!;
+    await page.getByText('How to read the file').click();
+    for (const [flag, text] of Object.entries({ '--map': map!, '--rename': rename! })) {
+      await page.getByLabel(flag, { exact: true }).fill(text);
+      await page.keyboard.press('Enter');
+    }
+    expect(await verdict()).toContain('violated');
   });
 
   test('a variant keeps the incident', async () => {

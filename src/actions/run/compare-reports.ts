@@ -5,6 +5,7 @@ import { summarizeClaim } from '../../checkers/core/claims/summary.ts';
 import type { System } from '../../definition/systems/system.ts';
 import { compareDesigns, type ComparedDesign } from '../../report/comparison/compare-designs.ts';
 import { comparisonHeadline, comparisonPage } from '../../report/html/overview/comparison-page.tsx';
+import { pageText } from '../../report/html/page-html.ts';
 import { comparisonPageName } from '../../report/html/page-names.ts';
 import type { OtherRuns } from '../../report/html/report-view.ts';
 import type { RunResult } from '../../search/plans/run-result.ts';
@@ -39,7 +40,7 @@ export function compareReports(
     const { tradeoffs } = judgeRow(systems, runs, { codeVersion: '' }).facts.claim;
     const comparison = compareDesigns(subject, designs, tradeoffs.length > 0 ? tradeoffs : designs[1]!.score.tradeoffs);
     const page = comparisonPageName('compared', subject);
-    writeOwnFile(join(directory, page), 'page', comparisonPage(comparison));
+    writeOwnFile(join(directory, page), 'page', pageText(comparisonPage(comparison)));
     return { subject, page, headline: comparisonHeadline(comparison) };
   });
   return { name: other.name, pages, onlyHere: [...own.difference(others)], onlyThere: [...others.difference(own)] };

@@ -8,11 +8,12 @@ import { type JudgedExperiment, judgeExperiment } from '../../report/comparison/
 import { caseViewOf } from '../../report/html/case/case-view.ts';
 import { comparisonPage } from '../../report/html/overview/comparison-page.tsx';
 import { experimentPage, type PlottedRun } from '../../report/html/overview/experiment-page.tsx';
+import { pageText } from '../../report/html/page-html.ts';
 import { comparisonPageName, designsPageName } from '../../report/html/page-names.ts';
 import { type ChosenReporter, runReporters } from '../../report/reporters/run-reporters.ts';
 import { wrapLine } from '../../report/reporters/text/table.ts';
 import { exitCodeOf, type Terminal } from '../../report/terminal.ts';
-import { sidesOf } from '../../search/campaign/experiment-settings.ts';
+import { sidesOf } from '../../search/campaign/experiment-sides.ts';
 import type { CampaignSummary } from '../../search/campaign/summary.ts';
 import { drawPlan } from '../../search/plans/draw-plan.ts';
 import { runPlan } from '../../search/plans/run-plan.ts';
@@ -38,7 +39,7 @@ export async function finishComparison(
     finished,
     summary,
     designsPageName(comparison),
-    () => comparisonPage(comparison),
+    () => pageText(comparisonPage(comparison)),
     terminal,
   );
   const lines = [
@@ -72,7 +73,9 @@ export async function finishExperiment(
   });
   const comparison = compareDesigns(system.name, designs, system.claim.tradeoffs);
   const render = async (): Promise<string> =>
-    experimentPage(judged, comparison, typeof experiment.faults === 'string' ? [] : await plot(finished, designs));
+    pageText(
+      experimentPage(judged, comparison, typeof experiment.faults === 'string' ? [] : await plot(finished, designs)),
+    );
   const name = comparisonPageName('experiment', system.name, experiment.name);
   const page = await writePage(finished, summary, name, render, terminal);
   const columns = terminal.columns ?? Infinity;

@@ -71,6 +71,25 @@ function leaseIn(records: readonly Fields[]): { readonly name: string; readonly 
   return undefined;
 }
 
+/** The readings to suggest: all that were tried, those that work, and those of them that get a command. */
+export async function suggestReadings(
+  readings: FileReadings,
+  given: CheckOptions,
+  isRefused: boolean,
+): Promise<Readonly<Record<'all' | 'working' | 'shown', readonly FullReading[]>>> {
+  const all: FullReading[] = [];
+  for (const reading of await readings.complete(given)) all.push(await withDeclaration(readings, reading));
+  const records = await readings.sample(given);
+  const readable = all.filter(({ findings, options }) => findings !== undefined && (isRefused || options !== given));
+  // A reading in which a client makes several calls at once is implausible, unless it does so in the likeliest too.
+  const orderly = readable.filter(({ options }) => clientsTakeTurns(records, parseReadOptions(options)));
+  const working = orderly[0] === readable[0] ? orderly : readable;
+  // Every verdict gets a command, however many readings there are.
+  const firsts = [...Map.groupBy(working, verdictsIn).values()].map(([first]) => first!);
+  const chosen = [...new Set([...firsts, ...working])].slice(0, MAX_COMMANDS);
+  return { all, working, shown: working.filter((one) => chosen.includes(one)) };
+}
+
 /** The lines to print after a refusal or a doubt. */
 export async function adviseOnFile(
   file: string,
@@ -79,13 +98,8 @@ export async function adviseOnFile(
   isRefused = false,
 ): Promise<readonly string[]> {
   const asGiven = await readings.attempt(given);
-  const all: FullReading[] = [];
-  for (const reading of await readings.complete(given)) all.push(await withDeclaration(readings, reading));
+  const { all, working, shown } = await suggestReadings(readings, given, isRefused);
   const records = await readings.sample(given);
-  const readable = all.filter(({ findings, options }) => findings !== undefined && (isRefused || options !== given));
-  // A reading in which a client makes several calls at once is implausible, unless it does so in the likeliest too.
-  const orderly = readable.filter(({ options }) => clientsTakeTurns(records, parseReadOptions(options)));
-  const working = orderly[0] === readable[0] ? orderly : readable;
 
   const lines: string[] = [];
   if (asGiven.rows.length > 0 && (!isRefused || working.length === 0))
@@ -96,17 +110,8 @@ export async function adviseOnFile(
     lines.push('the first rows are:', ...indented(records.slice(0, ROWS_SHOWN).map(fieldsText)));
 
   if (working.length > 1) lines.push('the file can be read in several ways, and only you know which is meant:');
-  // Every verdict gets a command, however many readings there are.
-  const firsts = [...Map.groupBy(working, verdictsIn).values()].map(([first]) => first!);
-  const shown = new Set(
-    [...firsts, ...working]
-      .values()
-      .filter((one, i) => i < firsts.length || !firsts.includes(one))
-      .take(MAX_COMMANDS),
-  );
-  for (const reading of working.filter((one) => shown.has(one)))
-    lines.push(`${when(reading)}try: ${checkCommand(file, reading.options)}`);
-  if (working.length > shown.size) lines.push(`${working.length - shown.size} more readings mix these conditions.`);
+  for (const reading of shown) lines.push(`${when(reading)}try: ${checkCommand(file, reading.options)}`);
+  if (working.length > shown.length) lines.push(`${working.length - shown.length} more readings mix these conditions.`);
 
   // If the likeliest reading fails, the user must not take another for the only one.
   const [likeliest] = all;

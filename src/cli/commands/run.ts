@@ -23,7 +23,8 @@ import {
 } from '../../search/campaign/choose-settings.ts';
 import { composeHead } from '../../search/campaign/compose-head.ts';
 import { confirmResults } from '../../search/campaign/earlier-results.ts';
-import { EXPERIMENT_RUNS, settingsOfExperiment } from '../../search/campaign/experiment-settings.ts';
+import { settingsOfExperiment } from '../../search/campaign/experiment-settings.ts';
+import { EXPERIMENT_RUNS } from '../../search/campaign/experiment-sides.ts';
 import { MemoryResults } from '../../search/campaign/memory-results.ts';
 import { ResultsFile } from '../../search/campaign/results-file.ts';
 import { faultsName } from '../../search/plans/setting.ts';

@@ -126,6 +126,11 @@ export function markedReadings({ readings, directions }: ComparedMeasure): reado
   );
 }
 
+export function describeOthers({ differing, others }: DesignComparison): string {
+  const noun = differing.length === 0 ? 'measure' : 'other measure';
+  return `No difference is beyond noise in ${countOf(others.length, noun)}.`;
+}
+
 function notableGuarantees(designs: readonly ComparedDesign[]): readonly string[] {
   const names = new Set(designs.flatMap(({ score }) => score.guarantees.map(({ name }) => name)));
   return [...names].filter((name) => {

@@ -5,7 +5,13 @@ import { countOf, listText } from '../../history/text/plain-text.ts';
 import { casePageName } from '../html/page-names.ts';
 import { formatTable, wrapLine } from '../reporters/text/table.ts';
 import { paintVerdict } from '../reporters/text/words.ts';
-import { type ComparedDesign, type DesignComparison, markedReadings, standingOf } from './compare-designs.ts';
+import {
+  type ComparedDesign,
+  describeOthers,
+  type DesignComparison,
+  markedReadings,
+  standingOf,
+} from './compare-designs.ts';
 import type { JudgedExperiment } from './judge-experiment.ts';
 
 /** @param isVerbose whether to list the measures that don't differ, too */
@@ -31,11 +37,6 @@ export function formatComparison(comparison: DesignComparison, isVerbose: boolea
   const folded =
     isVerbose || others.length === 0 ? [] : [describeOthers(comparison) + ' The page and --verbose list them.'];
   return [method, '', ...formatTable(rows), '', ...[...folded, ...notes].flatMap((note) => wrapLine(note, columns, 0))];
-}
-
-export function describeOthers({ differing, others }: DesignComparison): string {
-  const noun = differing.length === 0 ? 'measure' : 'other measure';
-  return `No difference is beyond noise in ${countOf(others.length, noun)}.`;
 }
 
 export function formatExperiment(experiment: JudgedExperiment, columns: number): readonly string[] {

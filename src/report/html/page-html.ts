@@ -21,15 +21,16 @@ export function casePage(
   system: SystemFacts | undefined,
   options: { readonly isAlone?: boolean } = {},
 ): string {
-  return htmlOf(caseContent(failure, system, options));
+  return pageText(caseContent(failure, system, options));
 }
 
 /** Renders the report for any checked history as HTML. */
 export function historyPage(checked: CheckedHistory): string {
-  return htmlOf(historyContent(checked));
+  return pageText(historyContent(checked));
 }
 
-function htmlOf({ title, body, data }: PageContent): string {
+/** Renders the content of any page as HTML. */
+export function pageText({ title, body, data }: PageContent): string {
   // Use a moderate compression level. On a long history, level 9 takes over 30 times as long and saves only 7%.
   const packed = data && deflateRawSync(stringifyJson(data), { level: 4 }).toString('base64');
   return renderDocument(pageAssets(), title, body, packed);

@@ -1,14 +1,18 @@
 import { systems } from 'capcheck/systems';
 import { describe, expect, test } from 'vitest';
 import { planOf } from '../../../playground/edit-plan.ts';
-import { formatLink, parseLink } from '../../../playground/link.ts';
+import { formatExperimentLink, formatLink, parseExperimentLink, parseLink } from '../../../playground/link.ts';
 import type { Plan } from '../../../src/definition/plan.ts';
+import { parseDesign } from '../../../src/definition/systems/designs.ts';
 import { systemNamed } from '../../../src/definition/systems/look-up.ts';
+import { observedFaultsIn } from '../../../src/history/observed-faults.ts';
+import { messageOf } from '../../../src/nemesis/faults/catalogue.ts';
 import { drawPlan } from '../../../src/search/plans/draw-plan.ts';
+import { simulate } from '../../../src/search/plans/run-plan.ts';
 
 function planIn(fragment: string): Plan {
   const { request } = parseLink(fragment)!;
-  return planOf(systemNamed(systems, request.system), request).plan;
+  return planOf(systems, request).plan;
 }
 
 describe('a link of the playground', () => {
@@ -17,6 +21,7 @@ describe('a link of the playground', () => {
     '#system=kafka&outside-fault-model=power-of-all-replicas&seed=0&ops=5&digest=0123456789abcdef',
     '#system=dynamo&faults=none&seed=1&ops=9&remove=1000,2001&partition=n1,n2@200-300&partition=primaries@400-500',
     '#system=dynamo&faults=ambush&seed=1&ops=9&remove=1000&faults-of=strict-quorum',
+    '#system=dynamo@replicas%3D2&faults=ambush&seed=1&ops=9&remove=1000&faults-of-system=dynamo',
   ])('%s is written as it was read', (fragment) => {
     expect(formatLink(parseLink(fragment)!)).toBe(fragment);
   });
@@ -38,11 +43,31 @@ describe('a link of the playground', () => {
     });
   });
 
-  test('an edited plan keeps the faults of an ambush for another variant', () => {
-    const link = '#system=dynamo&faults=ambush&seed=4&ops=20&partition=n1@500-900';
-    const { faults, ambush } = planIn(`${link}&variant=strict-quorum`);
-    expect([faults.length > 1, ambush]).toEqual([true, undefined]);
-    expect(planIn(`${link}&faults-of=strict-quorum`)).toMatchObject({ variant: null, faults });
+  test('names an experiment, and nothing else', () => {
+    const fragment = '#system=spanner&experiment=commit-wait';
+    expect(formatExperimentLink(parseExperimentLink(fragment)!)).toBe(fragment);
+    expect(parseExperimentLink('#system=spanner&seed=1')).toBeUndefined();
+    expect(() => parseExperimentLink(`${fragment}&seed=2`)).toThrow('"seed"');
+    expect(() => parseExperimentLink('#experiment=commit-wait')).toThrow('missing field "system"');
+  });
+
+  test.each([
+    ['another variant', 'system=kafka&faults-of=acks-one', 'system=kafka&variant=acks-one'],
+    ['other settings', 'system=dynamo@writeQuorum=1&faults-of-system=dynamo', 'system=dynamo'],
+    ['the same system', 'system=kafka', 'system=kafka'],
+  ])('an edited ambush meets %s with the same faults, and waits for no event in vain', (_, edited, original) => {
+    const common = 'faults=ambush&seed=1&ops=40';
+    const runOf = (plan: Plan) => simulate(systemNamed(systems, plan.system), plan);
+    const unedited = runOf(planIn(`#${original}&${common}`));
+    const struck = observedFaultsIn(unedited.history).map(({ fault }) => fault);
+    const lasting = unedited.plan.faults.filter((fault) => struck.includes(fault.id) && !messageOf(fault));
+    const [first, ...others] = lasting.map(({ id }) => id);
+    const plan = planIn(`#${edited}&${common}&remove=${first}&partition=primaries@500-3000`);
+    expect(others.length).toBeGreaterThan(1);
+    expect(plan.faults.map(({ id }) => id)).toEqual(expect.arrayContaining(others));
+    expect(runOf(plan).missedEvents).toBeUndefined();
+    const { system, variant } = parseLink(`#${edited}`)!.request;
+    expect(plan).toMatchObject({ system, variant, settings: parseDesign(system).settings });
   });
 
   test.each([
@@ -58,6 +83,7 @@ describe('a link of the playground', () => {
     ['system=kafka&ops=5001', 'expected an integer from 1 to 5000'],
     ['system=kafka&digest=x', 'invalid digest "x"'],
     ['system=kafka&faults=none&remove=1000', 'cannot remove fault 1000'],
+    ['system=kafka&remove=1000&faults-of-system=dynamo', 'cannot run with the faults of dynamo'],
     ['system=kafka&partition=n1', 'expected SERVERS@FROM-TO'],
     ['system=kafka&partition=n99@500-900', 'unknown server "n99"'],
     ['system=kafka&seed=4&partition=n1,n2,n3@500-900', 'some, but not all'],
@@ -75,6 +101,6 @@ describe('a link of the playground', () => {
     const plans = Array.from({ length: 300 }, (_, seed) => drawPlan(system, { seed, operations: 1 }));
     const { seed } = plans.find(({ faults }) => faults.some(({ kind }) => kind === 'disk-loss'))!;
     const { request } = parseLink(`#system=schemaless&seed=${seed}&partition=primaries@200-10000`)!;
-    expect(() => planOf(system, request)).toThrow('disk damage');
+    expect(() => planOf([system], request)).toThrow('disk damage');
   });
 });

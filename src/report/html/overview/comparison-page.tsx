@@ -5,22 +5,21 @@ import { countOf, listText, words } from '../../../history/text/plain-text.ts';
 import {
   type ComparedDesign,
   type ComparedMeasure,
+  describeOthers,
   type DesignComparison,
   markedReadings,
   standingOf,
 } from '../../comparison/compare-designs.ts';
-import { describeOthers } from '../../comparison/comparison-text.ts';
+import type { PageContent } from '../case/case-page.tsx';
 import { ScrollTable, TableHead, VerdictMark } from '../document.tsx';
-import { documentText } from '../page-html.ts';
 import { casePageName } from '../page-names.ts';
 import { PROFILE_TERMS } from './profile.tsx';
 import { MeasureText } from './share.tsx';
 
-/** The page that compares designs, as HTML. It belongs in the folder that has the pages of their failures. */
-export function comparisonPage(comparison: DesignComparison): string {
+/** The page that compares designs. It belongs in the folder that has the pages of their failures. */
+export function comparisonPage(comparison: DesignComparison): PageContent {
   const { system, designs } = comparison;
-  return documentText(
-    `${system}: ${listText(designs.map(({ label }) => label))}`,
+  const body = (
     <main id="content" class="index">
       <header>
         <p class="overline">capcheck comparison · {system}</p>
@@ -28,8 +27,9 @@ export function comparisonPage(comparison: DesignComparison): string {
         <p class="lead">{comparison.method}</p>
       </header>
       <ComparisonTables {...comparison} />
-    </main>,
+    </main>
   );
+  return { title: `${system}: ${listText(designs.map(({ label }) => label))}`, body };
 }
 
 export function comparisonHeadline({ designs, differing }: DesignComparison): string {

@@ -1,15 +1,16 @@
 import type { VNode } from 'preact';
 import { finalPhaseStart } from '../../../checkers/core/cluster/phases.ts';
 import type { DesignComparison } from '../../comparison/compare-designs.ts';
-import type { ExperimentResult, JudgedExperiment } from '../../comparison/judge-experiment.ts';
+import type { JudgedExperiment } from '../../comparison/judge-experiment.ts';
+import type { PageContent } from '../case/case-page.tsx';
 import type { CaseView } from '../case/case-view.ts';
 import { Section } from '../document.tsx';
-import { documentText } from '../page-html.ts';
 import { TimeScale } from '../plots/frame.tsx';
 import { GoodputPlot } from '../plots/goodput-plot.tsx';
 import { BarChart } from './bar-chart.tsx';
 import { ComparisonTables } from './comparison-page.tsx';
 import { ProfileSection } from './profile.tsx';
+import { ResultMark } from './result-mark.tsx';
 
 /** One run of a design under a script. */
 export interface PlottedRun {
@@ -18,21 +19,14 @@ export interface PlottedRun {
   readonly view: CaseView;
 }
 
-const MARKS: Readonly<Record<ExperimentResult, readonly [sign: string, style: string]>> = {
-  confirmed: ['✓', 'holds'],
-  refuted: ['✕', 'violated'],
-  inconclusive: ['?', 'unknown'],
-};
-
-/** The page of an experiment, as HTML. It belongs in the folder that has the pages of its failures. */
+/** The page of an experiment. It belongs in the folder that has the pages of its failures. */
 export function experimentPage(
   { name, statement, source, result, expected, findings }: JudgedExperiment,
   comparison: DesignComparison,
   plotted: readonly PlottedRun[],
-): string {
+): PageContent {
   const { system, method, designs } = comparison;
-  return documentText(
-    `${system}: ${name}`,
+  const body = (
     <main id="content" class="index">
       <header>
         <p class="overline">
@@ -60,17 +54,9 @@ export function experimentPage(
       <Section id="designs" title={designs.length === 1 ? 'Verdict' : 'Side by side'}>
         <ComparisonTables {...comparison} />
       </Section>
-    </main>,
+    </main>
   );
-}
-
-function ResultMark({ result }: { readonly result: ExperimentResult }): VNode {
-  const [sign, style] = MARKS[result];
-  return (
-    <span class={`verdict ${style}`}>
-      <span aria-hidden="true">{sign}</span> {result}
-    </span>
-  );
+  return { title: `${system}: ${name}`, body };
 }
 
 function Incident({ plotted }: { readonly plotted: readonly PlottedRun[] }): VNode {
