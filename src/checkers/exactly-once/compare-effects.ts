@@ -1,11 +1,11 @@
-import { identityOf, sameValue, ValueTable } from '../../history/canonical.ts';
+import { canonicalText, identityOf, sameValue, ValueTable } from '../../history/canonical.ts';
 import { isErrorAmong } from '../../history/error-names.ts';
 import type { Sentence } from '../../history/text/sentence.ts';
 import type { Findings } from '../core/findings.ts';
 import { endOf, startOf } from '../core/operations/precedence.ts';
 import { EffectSentences, type Seen } from './effect-sentences.ts';
 import { type Attempt, belongsIn, type EffectAnomaly, type Effects, type Sighting } from './effects.ts';
-import { LogicalRequest } from './logical-request.ts';
+import { candidatesAmong, LogicalRequest } from './logical-request.ts';
 
 /** How thoroughly {@link compareEffects} tested the rules. */
 export type EffectCounts = {
@@ -52,6 +52,9 @@ export interface Numbering {
 /** Maps each lane (a group of requests that must stay in order) to the effect of the newest request seen so far. */
 type Latest = Map<unknown, Seen>;
 
+/** Up to this many attempts of a request are compared with each effect one by one. */
+const FEW_ATTEMPTS = 8;
+
 /** {@link compareEffects} for a caller that has numbered the ids. */
 export class EffectComparison {
   readonly #effects: Effects;
@@ -61,6 +64,7 @@ export class EffectComparison {
   readonly #requests: LogicalRequest[] = [];
   /** The requests by the numbers of their ids. */
   readonly #byId: (LogicalRequest | undefined)[];
+  readonly #distinct = new Map<LogicalRequest, readonly Attempt[]>();
   readonly #lost = new Set<LogicalRequest>();
   readonly #byScope: ReadonlyMap<unknown, readonly LogicalRequest[]>;
   readonly #matches: NonNullable<Effects['matches']>;
@@ -104,12 +108,14 @@ export class EffectComparison {
    */
   #listedScopes(): ReadonlyMap<LogicalRequest, unknown> {
     const scopes = new Map<LogicalRequest, unknown>();
-    if (!this.#requests.some(isUndecided)) return scopes;
+    const undecided = new Set(this.#requests.filter(isUndecided));
+    if (undecided.size === 0) return scopes;
     for (const { scope, ids } of (this.#effects.reads ?? []).toSorted((a, b) => endOf(a.by) - endOf(b.by)))
       for (const id of ids) {
         const request = this.#byId[this.#ids.idOf(id)];
-        if (request === undefined || !isUndecided(request) || scopes.has(request)) continue;
-        if (request.candidates.some((attempt) => sameValue(attempt.scope, scope))) scopes.set(request, scope);
+        if (request === undefined || !undecided.has(request) || scopes.has(request)) continue;
+        const candidates = candidatesAmong(this.#distinctAttempts(request));
+        if (candidates.some((attempt) => sameValue(attempt.scope, scope))) scopes.set(request, scope);
       }
     return scopes;
   }
@@ -240,13 +246,14 @@ export class EffectComparison {
     const { first, possibleSince, isRetried } = request;
     const end = endOf(sighting.by);
     if (possibleSince === undefined || possibleSince > end) {
-      const begun = request.attempts.filter(({ operation }) => startOf(operation) < end);
-      if (begun.length === 0) this.#add('phantom', () => text.phantom(request.id, sighting, request));
-      else this.#add('failed', () => text.failed(seen, begun));
+      const hasBegun = ({ operation }: Attempt): boolean => startOf(operation) < end;
+      if (!hasBegun(request.attempts[0]!)) this.#add('phantom', () => text.phantom(request.id, sighting, request));
+      else this.#add('failed', () => text.failed(seen, request.attempts.filter(hasBegun)));
     }
     const isExplained = (matches: (attempt: Attempt) => boolean): boolean => {
       if (!isRetried) return matches(first);
-      const { attempts, candidates } = request;
+      const attempts = this.#distinctAttempts(request);
+      const candidates = candidatesAmong(attempts);
       // An attempt that began after the effect was seen cannot be its cause.
       const causes = attempts.filter(({ operation }) => operation.outcome !== 'fail' && startOf(operation) < end);
       if (causes.length === 0) return candidates.some(matches);
@@ -275,11 +282,8 @@ export class EffectComparison {
    * the same value may take effect.
    */
   #checkRefusals(seen: Seen, matches: (attempt: Attempt) => boolean, text: EffectSentences): void {
-    const { attempts } = seen.request;
-    const { finalErrors = [] } = this.#effects;
-    const refused = attempts.filter(
-      ({ operation }) => operation.outcome === 'fail' && isErrorAmong(operation.completion?.error, finalErrors),
-    );
+    const attempts = this.#distinctAttempts(seen.request);
+    const refused = attempts.filter((attempt) => this.#isRefused(attempt));
     if (refused.length === 0) return;
     const refusals = attempts
       .filter(
@@ -294,12 +298,36 @@ export class EffectComparison {
    * Checks that all reads agree on which attempt of a retried request took effect. Skipped if duplicates are allowed.
    */
   #checkSameListing(seen: Seen, content: unknown, text: EffectSentences): void {
-    const { attempts, listedBy, listedContent } = seen.request;
+    const { listedBy, listedContent } = seen.request;
+    const attempts = this.#distinctAttempts(seen.request);
     if (this.#effects.kinds.duplicate === undefined) return;
     if (!attempts.some((one) => belongsIn(one, seen.sighting.scope) && belongsIn(one, listedBy!.scope)))
       this.#add('duplicate', () => text.moved(seen, listedBy!));
     else if (!this.#matches(listedContent ?? content, content ?? listedContent))
       this.#add('altered', () => text.changed(seen, content));
+  }
+
+  /**
+   * A request's attempts without those that repeat an earlier one, which can explain no other effect. Comparing every
+   * read with every retry would take quadratic time.
+   */
+  #distinctAttempts(request: LogicalRequest): readonly Attempt[] {
+    const { attempts } = request;
+    if (attempts.length <= FEW_ATTEMPTS) return attempts;
+    return this.#distinct.getOrInsertComputed(request, () => {
+      // Only refusals are matched by the whole value, which may differ in each attempt.
+      const hasRefusals = attempts.some((attempt) => this.#isRefused(attempt));
+      const alike = Map.groupBy(attempts, (attempt) => {
+        const { operation, scope, content } = attempt;
+        const value = hasRefusals ? operation.invoke.value : null;
+        return canonicalText([operation.outcome, this.#isRefused(attempt), { scope, content, value }]);
+      });
+      return [...alike.values()].map(([first]) => first!);
+    });
+  }
+
+  #isRefused({ operation }: Attempt): boolean {
+    return operation.outcome === 'fail' && isErrorAmong(operation.completion?.error, this.#effects.finalErrors ?? []);
   }
 
   #checkOrder(seen: Seen, earlier: readonly ReadonlyMap<unknown, Seen>[], text: EffectSentences): void {

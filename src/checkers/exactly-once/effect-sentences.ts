@@ -4,7 +4,7 @@ import { endOf, startOf } from '../core/operations/precedence.ts';
 import { resultOf } from '../core/operations/values.ts';
 import type { Anomaly } from '../core/verdict.ts';
 import { type Attempt, belongsIn, type Effects, type EffectWords, type Sighting } from './effects.ts';
-import { acknowledgementOf, type LogicalRequest } from './logical-request.ts';
+import { acknowledgementOf, candidatesAmong, type LogicalRequest } from './logical-request.ts';
 
 /** A request's effect, and the read or delivery in which it was seen. */
 export interface Seen {
@@ -154,14 +154,15 @@ export class EffectSentences {
 }
 
 /**
- * Selects the attempts to cite against an unexpected effect. Normally these are the request's `candidates`. If a
+ * Selects the attempts to cite against an unexpected effect. Normally these are the request's candidates. If a
  * candidate matches the effect but began too late to cause it, we cite the earlier attempts instead.
  */
 function causesOf(
-  { candidates, attempts }: LogicalRequest,
+  { attempts }: LogicalRequest,
   { by }: Sighting,
   matches: (attempt: Attempt) => boolean,
 ): readonly Attempt[] {
+  const candidates = candidatesAmong(attempts);
   if (!candidates.some(matches)) return candidates;
   return attempts.filter(({ operation }) => operation.outcome !== 'fail' && startOf(operation) < endOf(by));
 }

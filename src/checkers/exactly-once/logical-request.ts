@@ -60,17 +60,6 @@ export class LogicalRequest {
     return this.#attempts !== this.first;
   }
 
-  /**
-   * The attempts that may have caused the effect: the successful attempts if there are any, otherwise the attempts that
-   * did not fail, and otherwise all attempts.
-   */
-  get candidates(): readonly Attempt[] {
-    const { attempts } = this;
-    const succeeded = attempts.filter(({ operation }) => operation.outcome === 'ok');
-    if (succeeded.length > 0) return succeeded;
-    return this.possibleSince === undefined ? attempts : attempts.filter(isPossible);
-  }
-
   /** The attempt with the earliest acknowledgement. */
   get acknowledged(): Attempt | undefined {
     if (this.acknowledgedAt === undefined) return undefined;
@@ -93,6 +82,16 @@ export class LogicalRequest {
   get until(): number {
     return this.#place?.position ?? this.acknowledgedAt ?? Infinity;
   }
+}
+
+/**
+ * The attempts of a request that may have caused its effect: the successful attempts if there are any, otherwise the
+ * attempts that did not fail, and otherwise all attempts.
+ */
+export function candidatesAmong(attempts: readonly Attempt[]): readonly Attempt[] {
+  const succeeded = attempts.filter(({ operation }) => operation.outcome === 'ok');
+  if (succeeded.length > 0) return succeeded;
+  return attempts.some(isPossible) ? attempts.filter(isPossible) : attempts;
 }
 
 /** The entry after which the effect of an attempt is guaranteed. */
