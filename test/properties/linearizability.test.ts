@@ -5,7 +5,7 @@ import { withExtraOperations } from '../../src/checkers/linearizability/specs/ex
 import { compareWithBruteForce } from '../helpers/linearizability/compare-with-brute-force.ts';
 import { randomHistory, type Subject } from '../helpers/linearizability/random-history.ts';
 import { Random } from '../helpers/linearizability/random.ts';
-import { collectionSubject, registerSubject, subjects } from '../helpers/linearizability/subjects.ts';
+import { collectionSubject, registerSubject, subjects, withSizes } from '../helpers/linearizability/subjects.ts';
 import { scaled } from '../helpers/scale.ts';
 
 const HISTORIES_PER_SPEC = scaled(10_000);
@@ -86,13 +86,7 @@ describe.each([
   ['priority-queue', prioritized],
   ['bag', collectionSubject('add', 'take', (items, random) => random.below(items.length))],
 ] as const)('a %s with sizes', (spec, queue) => {
-  const subject: Subject<readonly unknown[]> = {
-    initial: [],
-    request: (random, unique) => (random.chance(25) ? { f: 'size', argument: null } : queue.request(random, unique)),
-    answer: (items, request, random) =>
-      request.f === 'size' ? { state: items, result: items.length } : queue.answer(items, request, random),
-    wrong: (random, request, result) => (request.f === 'size' ? random.below(4) : queue.wrong(random, request, result)),
-  };
+  const subject = withSizes(queue);
 
   test('agrees with brute force', () => {
     const histories = scaled(spec === 'fifo-queue' ? 20_000 : 10_000);

@@ -123,6 +123,7 @@ export type {
   RejectionCondition,
   InitialStates,
   Monotone,
+  Quantity,
   SeparateValues,
   Spec,
 } from '../../checkers/linearizability/spec.ts';

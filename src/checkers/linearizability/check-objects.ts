@@ -1,12 +1,12 @@
 import type { Columns } from '../../history/columns.ts';
 import { showKey } from '../core/describe.ts';
+import { findBrokenBound } from './bounds.ts';
 import type { BudgetOptions, BudgetShare } from './budgets.ts';
 import { type CallTable, NEVER, ValueNumbers } from './call-table.ts';
 import { type CallComponent, componentsOf, mergeOrders } from './components.ts';
 import { recordedIndexAt } from './events.ts';
-import { briefViolation, type FoundViolation, proveViolation } from './explain/counterexample.ts';
+import { briefViolation, type Disproof, type FoundViolation, proveViolation } from './explain/counterexample.ts';
 import { problemOf, subhistoryOf } from './explain/subhistory.ts';
-import type { FastViolation } from './fast/fast-checker.ts';
 import type { Partition } from './partition.ts';
 import { Decision, type Refutation } from './search/decision.ts';
 import { MemoizedModel } from './search/memoized-model.ts';
@@ -168,23 +168,28 @@ class ObjectChecker {
     this.#bytes = options.memoryBytes * options.share.bytes;
   }
 
-  /** Applies the spec's polynomial checker, if it has one. Returns the objects that remain to be searched. */
+  /** Applies the spec's bounds and its polynomial checker, if it has any. Returns the objects that remain to be searched. */
   decidePolynomially(partitions: readonly Partition[]): readonly Partition[] {
     const { generic, initial, trustsHints } = this.#options;
     const replay = trustsHints ? this.#spec.replay : undefined;
     const toSearch: Partition[] = [];
     for (const partition of partitions) {
       if (this.#isOver()) break;
-      // Half of the steps are kept for the search, in case the checker gives up.
-      const offered = Math.floor(this.#stepsLeft / 2);
+      const bound = generic ? undefined : findBrokenBound(this.#spec, initial, partition.calls, this.#columns.values);
+      // Half of the steps are kept for the search, in case the checker gives up. After a broken bound the checker is
+      // still asked, because it can name the anomaly, but it gets no steps to search with.
+      const offered = bound === undefined ? Math.floor(this.#stepsLeft / 2) : 0;
       const budget = { stepsLeft: offered, bytes: this.#bytes };
       const outcome = generic ? undefined : this.#spec.fast?.(partition.calls, this.#values, initial, budget);
       this.steps += offered - budget.stepsLeft;
       this.#stepsLeft -= offered - budget.stepsLeft;
       if (outcome?.kind === 'linearizable') this.#accept(partition, { rows: outcome.order, replay });
       else if (outcome?.kind === 'violation') this.#report(partition, this.#newModel(), outcome, this.#bytes);
-      else toSearch.push(partition);
-      if (outcome?.kind === 'inapplicable') this.fallbacks.add(outcome.reason);
+      else if (bound !== undefined) this.#report(partition, this.#newModel(), bound, this.#bytes);
+      else {
+        toSearch.push(partition);
+        if (outcome !== undefined) this.fallbacks.add(outcome.reason);
+      }
     }
     return toSearch;
   }
@@ -308,7 +313,7 @@ class ObjectChecker {
     return new MemoizedModel(spec, this.#values, this.#options.initial);
   }
 
-  #report(partition: Partition, model: MemoizedModel, found: FastViolation | Refutation, bytes: number): void {
+  #report(partition: Partition, model: MemoizedModel, found: Disproof, bytes: number): void {
     const additional = EXPLANATION_STEPS * this.#options.share.steps;
     const budget = { stepsLeft: this.#stepsLeft + additional };
     const violation = this.#options.explain

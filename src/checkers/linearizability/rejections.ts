@@ -51,7 +51,7 @@ export function rejectionsOf(spec: Spec, initial: unknown, options: RejectionOpt
  * rejection may depend on any value.
  */
 export function withRejectedCalls(spec: Spec, { conditions, initial }: Rejections): Spec {
-  const { values: _values, valuesIn: _valuesIn, footprint: _footprint, monotone, fast, ...rest } = spec;
+  const { values: _values, valuesIn: _valuesIn, footprint: _footprint, quantities: _, monotone, fast, ...rest } = spec;
   const rejected = spec.operations.map(rejectedName);
   const isRejected = ({ f }: Call): boolean => rejected.includes(f);
   return {

@@ -1,6 +1,6 @@
 import { sameValue } from '../../history/canonical.ts';
 import { isPair } from '../../history/text/values.ts';
-import { isInteger } from '../core/operations/integer.ts';
+import { type Integer, isInteger } from '../core/operations/integer.ts';
 import type { Shape, Signatures } from '../core/operations/signatures.ts';
 import type { FastChecker } from './fast/fast-checker.ts';
 
@@ -80,6 +80,8 @@ export interface Spec<State = unknown> extends Signatures {
    * parts nor changes them. Calls that are not connected through common parts are checked as separate objects.
    */
   footprint?(call: Call): readonly unknown[];
+  /** Integers in the state, by name, such as its `size`. A result that is out of their bounds needs no search. */
+  readonly quantities?: Readonly<Record<string, Quantity<State>>>;
   /** Polynomial checker that decides this spec where its preconditions hold. */
   readonly fast?: FastChecker;
   /**
@@ -141,6 +143,19 @@ export interface InitialStates<State = unknown> {
   from(given: unknown): State | undefined;
   /** The words with which an explanation introduces the initial state. Default: `initially`. */
   readonly when?: string;
+}
+
+/** An integer that each state has, and that calls change by known amounts: a size, a sum or a version. */
+export interface Quantity<State = unknown> {
+  /** Its value in a state. */
+  of(state: State): Integer;
+  /**
+   * How much an update adds to it if it takes effect: an amount, or the least and the most. `[0, Infinity]` says only
+   * that it never falls.
+   */
+  change(call: Call): Integer | readonly [least: Integer, most: Integer];
+  /** Its value just after a completed call, if the result shows it. Anything but an integer means that it doesn't. */
+  shown(call: Call): unknown;
 }
 
 /**

@@ -452,3 +452,14 @@ export const subjects: readonly { readonly spec: SpecName; readonly name: string
     subject: collectionSubject('add', 'take', (items, random) => random.below(items.length), 4),
   },
 ];
+
+/** A collection whose size is read too. */
+export function withSizes(plain: Subject<readonly unknown[]>): Subject<readonly unknown[]> {
+  return {
+    initial: [],
+    request: (random, unique) => (random.chance(25) ? { f: 'size', argument: null } : plain.request(random, unique)),
+    answer: (items, request, random) =>
+      request.f === 'size' ? { state: items, result: items.length } : plain.answer(items, request, random),
+    wrong: (random, request, result) => (request.f === 'size' ? random.below(4) : plain.wrong(random, request, result)),
+  };
+}

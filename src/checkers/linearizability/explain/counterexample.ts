@@ -3,7 +3,8 @@ import type { Columns } from '../../../history/columns.ts';
 import { cite, sentence, type Sentence } from '../../../history/text/sentence.ts';
 import type { StepBudget } from '../../core/graph/path.ts';
 import type { Anomaly } from '../../core/verdict.ts';
-import { type CallTable, NEVER } from '../call-table.ts';
+import type { BrokenBound } from '../bounds.ts';
+import { type CallTable, NEVER, NONE } from '../call-table.ts';
 import type { Core, CoreOperation } from '../certificate.ts';
 import { fNameAt, recordedIndexAt } from '../events.ts';
 import type { FastViolation } from '../fast/fast-checker.ts';
@@ -11,7 +12,7 @@ import type { Partition } from '../partition.ts';
 import type { Refutation } from '../search/decision.ts';
 import type { MemoizedModel } from '../search/memoized-model.ts';
 import { citeAt, citeState, onKey } from './cite-call.ts';
-import { explainCore, rowCiter } from './explanation.ts';
+import { describeBound, explainCore, rowCiter } from './explanation.ts';
 import { minimize } from './minimize.ts';
 import { describeLoss, findLoss, nameViolation } from './name-violation.ts';
 import { Oracle } from './oracle.ts';
@@ -24,6 +25,11 @@ const ORACLE_STEPS = 8_000_000;
 const ORACLE_FACTOR = 30;
 const OWN_STEPS = 1_000;
 const OWN_STEPS_A_CALL = 20;
+/** Replaces `ORACLE_STEPS` for a broken bound, which explains the violation even if the counterexample stays long. */
+const BOUND_STEPS = 100_000;
+
+/** How an object was found not to be linearizable: by a polynomial checker, a search or a bound. */
+export type Disproof = FastViolation | Refutation | BrokenBound;
 
 /** A violation, with a minimal counterexample unless none was requested. */
 export interface FoundViolation {
@@ -55,25 +61,27 @@ interface DescribedCore {
 /**
  * Finds and explains a minimal counterexample for a non-linearizable object.
  *
- * @param found the violation found by the polynomial checker or the search
  * @param budget shared by all objects' counterexamples. The steps used are deducted from it.
  */
 export function proveViolation(
   columns: Columns,
   partition: Partition,
   model: MemoizedModel,
-  found: FastViolation | Refutation,
+  found: Disproof,
   budget: StepBudget,
   bytes: number,
 ): FoundViolation {
   const { calls, key } = partition;
-  const [proof, fast] = 'failing' in found ? [found, undefined] : [{ steps: 0 }, found];
+  const proof = 'steps' in found ? found : { steps: 0 };
+  const fast = 'anomaly' in found ? found : undefined;
+  const bound = 'limit' in found ? found : undefined;
+  const shared = bound === undefined ? ORACLE_STEPS + ORACLE_FACTOR * proof.steps : BOUND_STEPS;
   const own = OWN_STEPS + OWN_STEPS_A_CALL * calls.length;
-  const steps = own + Math.max(0, Math.min(budget.stepsLeft, ORACLE_STEPS + ORACLE_FACTOR * proof.steps));
+  const steps = own + Math.max(0, Math.min(budget.stepsLeft, shared));
   const oracle = new Oracle(steps, bytes);
   const core = minimize(startOf(model, calls, found, oracle), oracle, proof);
   budget.stepsLeft -= Math.max(0, steps - oracle.stepsLeft - own);
-  const explanation = explainCore(core, columns, calls, budget);
+  const explanation = explainCore(core, columns, calls, bound === undefined ? budget : { stepsLeft: BOUND_STEPS });
   const operations = core.calls.map((call) => coreOperation(columns, calls, model, call));
   const { failing, refutedBy } = explanation;
   const { kind, outside } = nameViolation(columns, partition, model, failing, fast?.anomaly);
@@ -95,11 +103,18 @@ export function proveViolation(
     values: alike?.values ?? [],
     mayBeLost: loss !== undefined,
   });
-  const cited = new Set([...[...core.calls, refutedBy ?? []].flat().map(({ call }) => call), ...outside]);
+  // Minimising may have found an earlier violation than the bound's.
+  const broken = bound?.failing === row ? bound : undefined;
+  const outOfBounds = broken && describeBound(broken, rowCiter(columns, calls, model));
+  // If the counterexample is too long to explain step by step, the bound's calls are the shorter proof.
+  const isProof = broken !== undefined && explanation.steps.length === 0;
+  const rows = isProof ? [row, ...broken.changing] : core.calls.map((call) => call.row);
+  const named = [...rows, missed ?? NONE, broken?.anchor ?? NONE].filter((one) => one !== NONE);
+  const cited = new Set([...named.map((one) => calls.startOf(one)), ...outside]);
   return {
     anomaly: {
       kind,
-      ...onKey(columns.keys[key], lost ?? plain ?? explanation.summary),
+      ...onKey(columns.keys[key], lost ?? outOfBounds ?? plain ?? explanation.summary),
       operations: [...cited].map((position) => recordedIndexAt(columns, position)).sort((a, b) => a - b),
       ...(isCas &&
         kind === 'thin-air-read' && {
@@ -126,12 +141,8 @@ export function proveViolation(
 }
 
 /** A violation without a counterexample. */
-export function briefViolation(
-  columns: Columns,
-  { key, calls }: Partition,
-  found: FastViolation | Refutation,
-): FoundViolation {
-  if (!('failing' in found))
+export function briefViolation(columns: Columns, { key, calls }: Partition, found: Disproof): FoundViolation {
+  if ('anomaly' in found)
     return {
       anomaly: { kind: found.anomaly, ...onKey(columns.keys[key], sentence`the operations have no valid order`) },
     };
@@ -157,12 +168,8 @@ function coreOperation(
 }
 
 /** The starting point for minimisation: the smallest subhistory that `found` shows to be non-linearizable. */
-function startOf(
-  model: MemoizedModel,
-  calls: CallTable,
-  found: FastViolation | Refutation,
-  oracle: Oracle,
-): Subhistory {
+function startOf(model: MemoizedModel, calls: CallTable, found: Disproof, oracle: Oracle): Subhistory {
+  if ('limit' in found) return cutAt(subhistoryOf(model, calls), calls.endOf(found.failing));
   if ('failing' in found) {
     const whole = subhistoryOf(model, calls);
     return found.end === NEVER ? whole : cutAt(whole, found.end);

@@ -1,7 +1,9 @@
 import type { Columns } from '../../../history/columns.ts';
 import { cite, type Sentence, sentence } from '../../../history/text/sentence.ts';
 import type { StepBudget } from '../../core/graph/path.ts';
-import { type CallTable, NEVER } from '../call-table.ts';
+import { add } from '../../core/operations/integer.ts';
+import type { BrokenBound } from '../bounds.ts';
+import { type CallTable, NEVER, NONE } from '../call-table.ts';
 import { IMPOSSIBLE, type MemoizedModel } from '../search/memoized-model.ts';
 import type { Root } from '../search/problem.ts';
 import { citeAt, citeState, citeStates, describeCall } from './cite-call.ts';
@@ -108,6 +110,20 @@ export function explainCore(
     kept !== undefined && isCollection(subhistory) ? sentence`considering only ${kept}, ${part}` : sentence``;
   const summary = sentence`${name(failing)} is impossible: ${scope}${when} the state can only be ${shown(states)}, and no pending operation explains the result`;
   return { failing, refutedBy, summary, steps };
+}
+
+/** Says which bound a call broke, and what the bound follows from. */
+export function describeBound(bound: BrokenBound, citeRow: CiteRow): Sentence {
+  const { name, side, limit, failing, anchor, from } = bound;
+  const when = anchor === NONE ? sentence`initially` : sentence`after ${citeRow(anchor)}`;
+  const change = add(limit, -from);
+  const amount = cite.value(change < 0 ? -change : change);
+  const [towards, away] = side === 'at least' ? ['fallen', 'risen'] : ['risen', 'fallen'];
+  const isAway = side === 'at least' ? change > 0 : change < 0;
+  let since = sentence`can have ${towards} by at most ${amount}`;
+  if (change === 0) since = sentence`can't have ${towards}`;
+  else if (isAway) since = sentence`must have ${away} by at least ${amount}`;
+  return sentence`${citeRow(failing)} is impossible: the ${name} must be ${side} ${cite.value(limit)}, because it was ${cite.value(from)} ${when} and ${since} since then`;
 }
 
 /**

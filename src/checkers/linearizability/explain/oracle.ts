@@ -1,6 +1,6 @@
 import type { StepBudget } from '../../core/graph/path.ts';
 import { CallTable, NEVER } from '../call-table.ts';
-import type { FastOutcome } from '../fast/fast-checker.ts';
+import type { FastBudget, FastOutcome } from '../fast/fast-checker.ts';
 import { Decision } from '../search/decision.ts';
 import { problemOf, type Subhistory } from './subhistory.ts';
 
@@ -28,7 +28,10 @@ export class Oracle implements StepBudget {
   isNotLinearizable(subhistory: Subhistory, steps: number): boolean {
     if (this.stepsLeft <= 0) return false;
     this.stepsLeft -= STEPS_A_CALL * subhistory.calls.length;
-    const fast = decidePolynomially(subhistory);
+    const offered = Math.min(steps, this.stepsLeft);
+    const budget = { stepsLeft: offered, bytes: this.bytes };
+    const fast = decidePolynomially(subhistory, budget);
+    this.stepsLeft -= offered - budget.stepsLeft;
     if (fast === 'violation') return true;
     if (fast === 'linearizable' && !hasPendingResult(subhistory)) return false;
     const decision = new Decision(problemOf(subhistory));
@@ -55,10 +58,10 @@ function tableOf({ model, begin, calls }: Subhistory): CallTable | undefined {
   });
 }
 
-function decidePolynomially(subhistory: Subhistory): FastOutcome['kind'] | undefined {
+function decidePolynomially(subhistory: Subhistory, budget: FastBudget): FastOutcome['kind'] | undefined {
   const { model } = subhistory;
   const table = model.spec.fast && tableOf(subhistory);
-  return table && model.spec.fast?.(table, model.values, model.stateOf(model.initial)).kind;
+  return table && model.spec.fast?.(table, model.values, model.stateOf(model.initial), budget).kind;
 }
 
 /** Whether a call has a result that the polynomial checkers ignore, because it hasn't returned. */

@@ -16,15 +16,12 @@ type Discipline = 'fifo-queue' | 'priority-queue' | 'bag';
 const WITHOUT_SIZES = { 'fifo-queue': checkFifoQueue, 'priority-queue': checkPriorityQueue, bag: checkBag };
 const SEARCHES = { 'fifo-queue': QueueSearch, 'priority-queue': PrioritySearch, bag: BagSearch };
 
-/** The limit for each of the many small checks that minimise a counterexample. */
-const MINIMISING_STEPS = 1_000_000;
-
 /**
  * Decides a queue or a bag with `size`, when no item is enqueued twice. Without the sizes it must pass its polynomial
  * checker. The rest is a search whose states hardly depend on the order of the items, so it takes about linear time.
  */
 export function sizedQueueChecker(discipline: Discipline): FastChecker {
-  return (calls, values, _initial, budget: FastBudget = { stepsLeft: MINIMISING_STEPS, bytes: Infinity }) => {
+  return (calls, values, _initial, budget = { stepsLeft: Infinity, bytes: Infinity }) => {
     const updates = rowsWhere(calls.length, (row) => OPERATIONS[calls.operationOf(row)] !== 'size');
     const plain = WITHOUT_SIZES[discipline](calls.pick(updates), values);
     if (plain.kind === 'inapplicable') return plain;

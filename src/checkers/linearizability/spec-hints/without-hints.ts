@@ -13,6 +13,7 @@ const HINTS = [
   'stateAfter',
   'monotone',
   'footprint',
+  'quantities',
   'key',
   'omittable',
   'values',

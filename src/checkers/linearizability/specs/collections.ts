@@ -9,6 +9,7 @@ import {
   type Call,
   exceptFor,
   listAtFirst,
+  type Quantity,
   type RejectionCondition,
   type SeparateValues,
   something,
@@ -29,6 +30,16 @@ const items: SeparateValues = {
     return known && result !== null ? [result] : [];
   },
   without: () => undefined,
+};
+
+/** The number of items. A removal that found nothing changes nothing, and shows that there were none. */
+export const collectionSize: Quantity<Items> = {
+  of: ({ length }) => length,
+  change: ({ f }) => (INSERTIONS.has(f) ? 1 : -1),
+  shown({ f, result }) {
+    if (f === 'size') return result;
+    return result === null && !INSERTIONS.has(f) ? 0 : undefined;
+  },
 };
 
 const conditions: Readonly<Record<string, RejectionCondition<Items>>> = {

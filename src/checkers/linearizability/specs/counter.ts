@@ -1,6 +1,13 @@
 import { add, type Integer } from '../../core/operations/integer.ts';
 import type { CallShape, Shape } from '../../core/operations/signatures.ts';
-import { amountOf, COUNTER_OPERATIONS, COUNTER_UPDATES, returnedSum, updateShapes } from '../../counter/updates.ts';
+import {
+  amountOf,
+  COUNTER_OPERATIONS,
+  COUNTER_UPDATES,
+  returnedSum,
+  sumAfter,
+  updateShapes,
+} from '../../counter/updates.ts';
 import { checkCounter } from '../fast/counter.ts';
 import { type Call, exactNumber, exceptFor, type Spec } from '../spec.ts';
 
@@ -43,6 +50,13 @@ export const counterSpec: Spec<Integer> = {
     read: { result: { ...exactNumber, fits: (value) => value === null || exactNumber.fits(value) } },
     ...UPDATES,
     ...RETURNING_UPDATES,
+  },
+  quantities: {
+    sum: {
+      of: (sum) => sum,
+      change: ({ f, argument }) => amountOf(f, argument),
+      shown: ({ f, argument, result }) => sumAfter(f, amountOf(f, argument), result),
+    },
   },
   fast: checkCounter,
   step(sum: Integer, { f, argument, result, known }: Call): readonly Integer[] {

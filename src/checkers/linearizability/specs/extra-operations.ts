@@ -12,7 +12,7 @@ import { type FastChecker, fromEmpty, inapplicable } from '../fast/fast-checker.
 import { checkRegister } from '../fast/register.ts';
 import { sizedQueueChecker } from '../fast/sized-queue.ts';
 import type { Call, SeparateValues, Spec } from '../spec.ts';
-import { bagSpec, fifoQueueSpec, priorityQueueSpec, stackSpec } from './collections.ts';
+import { bagSpec, collectionSize, fifoQueueSpec, priorityQueueSpec, stackSpec } from './collections.ts';
 import { keyValueSpec } from './key-value.ts';
 import { casRegisterSpec, registerSpec } from './register.ts';
 
@@ -42,6 +42,7 @@ export function withExtraOperations(spec: Spec, names: readonly string[]): Spec 
       result === (state as readonly unknown[]).length ? [state] : [],
     ),
     readOnly: ['size'],
+    quantities: { size: collectionSize },
     takesNothing: [...(spec.takesNothing ?? []), 'size'],
     shapes: { ...spec.shapes, size: { result: { expected: 'an integer', fits: isInteger } } },
   };

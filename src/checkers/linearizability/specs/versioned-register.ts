@@ -107,6 +107,14 @@ export const versionedRegisterSpec: Spec<Versioned> = {
   initial: EMPTY,
   describeState: ({ version, value, floor }) =>
     version === null ? `${stringifyJson(value)} with a version above ${floor}` : stringifyJson([version, value]),
+  quantities: {
+    version: {
+      of: ({ floor }) => floor,
+      change: () => [0, Infinity],
+      // A key that does not exist has version 0, which says nothing about the versions that it had.
+      shown: ({ f, result }) => (f === 'delete' || (result as Pair)[0] === 0 ? undefined : (result as Pair)[0]),
+    },
+  },
   fast: checkVersionedRegister,
   step(before: Versioned, call: Call): readonly Versioned[] {
     const { f, result, known } = call;
