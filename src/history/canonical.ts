@@ -23,6 +23,7 @@ export function canonicalText(value: unknown, depth = 0): string {
     throw new HistoryError(`a ${typeof value} is not a valid value in a history`, { field: 'value' });
   if (depth >= NESTING_LIMIT)
     throw new HistoryError(`a value nests deeper than ${NESTING_LIMIT} levels`, { field: 'value' });
+  if (isJsonList(value, depth)) return JSON.stringify(value);
   if (Array.isArray(value)) return `[${value.map((item) => canonicalText(item, depth + 1)).join(',')}]`;
   if (!isPlainObject(value)) return textOfInstance(value, depth);
   let fields = '';
@@ -32,6 +33,16 @@ export function canonicalText(value: unknown, depth = 0): string {
       fields += `${fields === '' ? '' : ','}${JSON.stringify(key)}:${canonicalText(item, depth + 1)}`;
   }
   return `{${fields}}`;
+}
+
+/** Whether a value is a list that has the same text in JSON, which is much faster. Maps and `bigint`s don't. */
+function isJsonList(value: unknown, depth: number): boolean {
+  if (!Array.isArray(value) || depth >= NESTING_LIMIT) return false;
+  for (const item of value as readonly unknown[]) {
+    const isScalar = typeof item === 'string' || item === null || Number.isFinite(item);
+    if (!isScalar && !isJsonList(item, depth + 1)) return false;
+  }
+  return true;
 }
 
 /**

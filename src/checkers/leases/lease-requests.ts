@@ -94,7 +94,11 @@ export function readLeaseRequests(history: History): { requests: readonly LeaseR
   const tokens = new Set<unknown>(given.flatMap(({ token }) => token ?? []));
   // Jepsen's timestamps can go slightly backwards between entries. Make them monotonic to avoid false violations.
   let latest = -Infinity;
-  const times = new Map(history.operations.map((entry) => [entry, (latest = Math.max(latest, entry.time))]));
+  const corrected = new Map<Operation, number>();
+  for (const entry of history.operations) {
+    if (entry.time < latest) corrected.set(entry, latest);
+    else latest = entry.time;
+  }
   const lastOwners = new Map<unknown, Owner | null>();
   const firstProcesses = new Map<string, unknown>();
   // After an unknown outcome, a client goes on as another process, and so as another owner.
@@ -111,7 +115,7 @@ export function readLeaseRequests(history: History): { requests: readonly LeaseR
     if (owner === null && isGrant(call))
       throw invalidValue(call.invoke, 'an owner, because other operations specify an owner');
     if (tokens.has(owner) && !claimants.has(owner)) throw invalidValue(call.invoke, 'the owner, not its token');
-    const deadline = call.outcome === 'ok' ? times.get(call.completion!)! : Infinity;
+    const deadline = call.outcome === 'ok' ? (corrected.get(call.completion!) ?? call.completion!.time) : Infinity;
     return [
       { call, owner, deadline, token: (isGrant(call) ? token : null) ?? undefined, ttlMillis: ttlMillis ?? undefined },
     ];

@@ -1,5 +1,6 @@
 import { NANOS_PER_MILLI } from '../../support/units.ts';
 import type { Spec } from '../linearizability/spec.ts';
+import { markPure } from '../linearizability/states.ts';
 import type { LeaseRequest } from './lease-requests.ts';
 
 /**
@@ -82,12 +83,15 @@ export function leaseSpec(requests: readonly LeaseRequest[], rules: LeaseRules, 
     return afterExpiry;
   }
 
-  return {
+  return markPure({
     name: 'leased-lock',
     operations: ['request', 'maybe', 'tick'],
     readOnly: [],
     overwriting: [],
     initial: { now: -Infinity, lease: null, lastToken: -1 },
+    // A flat list is several times faster to hash and compare than nested objects.
+    key: ({ now, lastToken, lease }) =>
+      lease === null ? [now, lastToken] : [now, lastToken, lease.owner, lease.grant, lease.until, lease.depth],
     step(before, { f, argument, known }) {
       const request = requests[argument as number]!;
       const { invoke } = request.call;
@@ -100,7 +104,7 @@ export function leaseSpec(requests: readonly LeaseRequest[], rules: LeaseRules, 
       const released = { ...state, lease: lease.depth === 1 ? null : { ...lease, depth: lease.depth - 1 } };
       return f === 'maybe' ? [before, released] : [released];
     },
-  };
+  });
 }
 
 /** Fencing tokens increase, except that an owner may get its own token again. */

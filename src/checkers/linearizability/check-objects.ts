@@ -1,3 +1,4 @@
+import { canonicalText } from '../../history/canonical.ts';
 import type { Columns } from '../../history/columns.ts';
 import { showKey } from '../core/describe.ts';
 import { findBrokenBound } from './bounds.ts';
@@ -12,7 +13,7 @@ import { Decision, type Refutation } from './search/decision.ts';
 import { MemoizedModel } from './search/memoized-model.ts';
 import { hasReorderedStates, ignoringOrder, suggestDeclarations } from './search/missing-declarations.ts';
 import type { Problem } from './search/problem.ts';
-import type { Spec } from './spec.ts';
+import type { Call, Spec } from './spec.ts';
 import { specNames, specOf } from './specs/catalog.ts';
 import { IncomparableError } from './state-equality.ts';
 import { SpecError } from './states.ts';
@@ -120,16 +121,26 @@ const EXPLANATION_STEPS = 10_000_000;
  */
 function withoutUnseen(problem: Problem): Problem {
   const { model, classes } = problem;
-  if (model.spec.values === undefined) return problem;
+  const { values } = model.spec;
+  if (values === undefined) return problem;
   const crashed = new Set(classes.filter((_, row) => problem.isCrashed(row)));
   if (crashed.size === 0) return problem;
-  const completed = new Set(classes.filter((_, row) => !problem.isCrashed(row)));
-  const seen = new Set([...completed].flatMap((klass) => model.valuesOf(klass)));
-  const isUnseen = (klass: number): boolean => model.withoutValues(klass, (value) => !seen.has(value)) === -1;
+  // Values are compared as texts, because numbering them would build a table of all values in the history.
+  const valuesOf = (klass: number): readonly unknown[] => values.of(model.callOfClass(klass));
+  const unseen = new Set([...crashed].flatMap(valuesOf).map((value) => canonicalText(value)));
+  const see = (seen: readonly unknown[]): void => seen.forEach((value) => unseen.delete(canonicalText(value)));
+  see(values.initialValues?.(model.stateOf(model.initial)) ?? []);
+  for (const klass of new Set(classes.filter((_, row) => !problem.isCrashed(row)))) see(valuesOf(klass));
+  const isUnseen = (klass: number): boolean => {
+    let rest: Call | undefined = model.callOfClass(klass);
+    for (const value of valuesOf(klass))
+      if (rest && unseen.has(canonicalText(value))) rest = values.without(rest, value);
+    return rest === undefined;
+  };
   // Iterate to a fixed point: if the new value of a `cas` is observed, its expected value counts as observed too.
-  for (let before = -1; seen.size > before;) {
-    before = seen.size;
-    for (const klass of crashed) if (!isUnseen(klass)) for (const value of model.valuesOf(klass)) seen.add(value);
+  for (let before = Infinity; unseen.size < before;) {
+    before = unseen.size;
+    for (const klass of crashed) if (!isUnseen(klass)) see(valuesOf(klass));
   }
   // The search ignores any read that crashed.
   const [f] = model.spec.readOnly ?? [];

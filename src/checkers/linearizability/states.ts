@@ -83,15 +83,27 @@ export function isReadOnly(spec: Spec, call: Call): boolean {
   return spec.readOnly?.includes(call.f) === true || spec.changesNothing?.(call) === true;
 }
 
+const pureSteps = new WeakSet<Spec['step']>();
+
+/**
+ * Marks the `step` of one of capcheck's own specs as changing nothing in place, which tests verify. Watching for such
+ * changes would double the cost of a step.
+ */
+export function markPure<State>(spec: Spec<State>): Spec<State> {
+  pureSteps.add(spec.step);
+  return spec;
+}
+
 /**
  * The possible states after a call.
  *
  * @throws SpecError if `step` returns no list, changes the state or the call in place, or contradicts `readOnly`
  */
 export function statesAfter(spec: Spec, from: KeyedState, call: Call): readonly KeyedState[] {
-  const recorded = hashOfValues(call);
+  const isWatched = !pureSteps.has(spec.step);
+  const recorded = isWatched ? hashOfValues(call) : undefined;
   const states = spec.step(from.state, call);
-  if (hashOfValues(call) !== recorded)
+  if (isWatched && hashOfValues(call) !== recorded)
     throw new SpecError(
       spec,
       `step changed the argument or the result of ${call.f} in place. Change a copy instead, such as [...result].sort().`,
@@ -101,7 +113,7 @@ export function statesAfter(spec: Spec, from: KeyedState, call: Call): readonly 
       spec,
       `step returned ${show(states)} for ${call.f}; expected a list of next states, empty if the call is impossible.`,
     );
-  if (!isPrimitive(from.state) && !Object.is(keyed(spec, from.state).hash, from.hash))
+  if (isWatched && !isPrimitive(from.state) && !Object.is(keyed(spec, from.state).hash, from.hash))
     throw new SpecError(
       spec,
       `step changed its state in place for ${call.f}. Change a copy instead, such as structuredClone(state), and return that.`,

@@ -1,4 +1,5 @@
 import type { Spec } from '../spec.ts';
+import { markPure } from '../states.ts';
 import { appendOnlyLogSpec } from './append-only-log.ts';
 import { bagSpec, fifoQueueSpec, priorityQueueSpec, stackSpec } from './collections.ts';
 import { counterSpec } from './counter.ts';
@@ -54,6 +55,8 @@ const catalog: Readonly<Record<SpecName, Spec>> = {
   'unique-ids': uniqueIdsSpec,
   'append-only-log': appendOnlyLogSpec,
 };
+
+for (const spec of Object.values(catalog)) markPure(spec);
 
 /** The names of all specs, for messages and options. */
 export const specNames: readonly SpecName[] = Object.keys(catalog) as SpecName[];

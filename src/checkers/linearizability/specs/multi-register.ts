@@ -38,7 +38,10 @@ export const multiRegisterSpec: Spec<Registers> = {
   shapes: { txn: { argument: accesses, result: accesses, repeats: hasSameAccesses } },
   initial: {},
   // The order in which registers were first written does not matter.
-  key: (state) => canonicalText(state),
+  key(state) {
+    const names = Object.keys(state).sort();
+    return canonicalText([names, names.map((name) => state[name])]);
+  },
   initialStates: {
     expected: 'an object that maps registers to values',
     from: (given) => (isPlainObject(given) ? given : undefined),
@@ -62,10 +65,15 @@ export const multiRegisterSpec: Spec<Registers> = {
 
 /** Whether a result has the accesses that were requested, apart from the values of reads. An empty request allows any. */
 function hasSameAccesses(argument: unknown, result: unknown): boolean {
-  const requestOf = (access: Access): unknown => (isRead(access[0]) ? nameOf(access) : valueOf(access));
   const requested = argument as readonly Access[];
   const done = result as readonly Access[];
-  return requested.length === 0 || sameValue(requested.map(requestOf), done.map(requestOf));
+  if (requested.length === 0) return true;
+  return requested.length === done.length && requested.every((access, i) => isSameAccess(access, done[i]!));
+}
+
+function isSameAccess(requested: Access, done: Access): boolean {
+  if (nameOf(requested) !== nameOf(done) || isRead(requested[0]) !== isRead(done[0])) return false;
+  return isRead(requested[0]) || sameValue(requested[2], done[2]);
 }
 
 function accessesOf({ argument, result, known }: Call): readonly Access[] {
@@ -78,8 +86,8 @@ function valueOf(access: Access): unknown {
 }
 
 /** The name of the accessed register; 1 and "1" are the same register. */
-function nameOf([, key]: Access): string {
-  return String(key);
+function nameOf(access: Access): string {
+  return String(access[1]);
 }
 
 function isRead(action: string): boolean {
