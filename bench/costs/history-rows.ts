@@ -66,6 +66,16 @@ const SPECS = Object.entries(SPEC_STORES).map(([name, store]): HistoryRow => {
   return { name: `spec ${name}`, store, flags: ['--spec', name.split(',')[0]!] };
 });
 
+/** After 1 % of timeouts, only the bounds of a size, a sum or a version refute these in time. */
+const BOUNDED = ['bag, size', 'priority-queue, size', 'counter, amounts', 'versioned-register, conditional'].map(
+  (name) =>
+    variant(
+      SPECS.find((one) => one.name === `spec ${name}`)!,
+      'timeouts',
+      { timeouts: 10 },
+    ),
+);
+
 /** The workloads that notice a split store. */
 const SPLITTABLE: readonly HistoryRow[] = [
   REGISTER,
@@ -107,16 +117,18 @@ export const HISTORY_ROWS: readonly HistoryRow[] = [
   ...SESSION_GUARANTEES.map((name) => row(name, PAIRS)),
   timestamped('list-append', 'append'),
   ...SPECS,
+  ...BOUNDED,
   MAP,
   TIMEOUTS,
   variant(CAS, '30 clients', { store: ONE_REGISTER, clients: 30, timeouts: 0, scale: 0.04 }),
   variant(PAYMENTS, 'refunds and orders', { store: stores.payments(true) }),
+  variant(PAYMENTS, 'retries', { store: stores.retries }),
   ...['causal', 'snapshot-isolation'].map((level) =>
     variant(RW, level, { flags: [...RW.flags, '--isolation', level] }),
   ),
   ...(['csv', 'edn', 'json'] as const).flatMap((format) =>
     [REGISTER, APPEND].map((base) => variant(base, format, { format })),
   ),
-  ...[...SPLITTABLE, MAP].map(violated),
+  ...[...SPLITTABLE, ...BOUNDED, MAP].map(violated),
   ...[REGISTER, APPEND].flatMap((base) => [base, violated(base)]).map(withPage),
 ];

@@ -17,13 +17,17 @@ function objects<State>(
   callsPerKey = Infinity,
 ): Factory {
   return (random) => {
-    const states = new Map<number | undefined, State>();
+    const servers: Map<number | undefined, State>[] = [];
     return {
       next(id) {
         const key = Math.floor(id / callsPerKey);
-        return { ...next(random, id, () => states.getOrInsertComputed(key, initial)), key };
+        return { ...next(random, id, () => servers[0]!.getOrInsertComputed(key, initial)), key };
       },
-      start: () => (call) => serve(states.getOrInsertComputed(call.key, initial), call),
+      start() {
+        const states = new Map<number | undefined, State>();
+        servers.push(states);
+        return (call) => serve(states.getOrInsertComputed(call.key, initial), call);
+      },
     };
   };
 }

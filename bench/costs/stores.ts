@@ -273,6 +273,24 @@ export function payments(hasRefunds: boolean): Factory {
   };
 }
 
+/** One payment is retried throughout, while its account is listed. */
+export const retries: Factory = (random) => {
+  const payment = { idempotencyKey: 'key', account: 'account', amount: 5 };
+  const list = { f: 'list-charges', value: { account: payment.account } };
+  return {
+    next: () => (random.percent(20) ? list : { f: 'charge', value: payment }),
+    final: () => [list],
+    start() {
+      let rows: readonly object[] = [];
+      return ({ f }) => {
+        if (f === list.f) return { value: rows };
+        rows = [{ id: 'id', ...payment }];
+        return { value: { id: 'id' } };
+      };
+    },
+  };
+};
+
 /** Accepts the first call for each key. */
 function firstWins(next: Store['next'], keyOf: (value: never) => unknown, error: string): Factory {
   return () => ({

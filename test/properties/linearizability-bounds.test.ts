@@ -14,7 +14,7 @@ import { collectionSubject, subjects, withSizes } from '../helpers/linearizabili
 import { callsOf, faultOf } from '../helpers/linearizability/validate-certificate.ts';
 import { scaled } from '../helpers/scale.ts';
 
-const HISTORIES = scaled(600);
+const HISTORIES = scaled(2_000);
 
 const INITIAL = { counter: -2, 'versioned-register': [3, 'x'] } as const;
 

@@ -1,8 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import { checkLinearizability } from '../../src/checkers/linearizability/check-linearizability.ts';
+import type { Spec } from '../../src/checkers/linearizability/spec.ts';
 import { type SpecName, specNames, specOf } from '../../src/checkers/linearizability/specs/catalog.ts';
 import { withExtraOperations } from '../../src/checkers/linearizability/specs/extra-operations.ts';
-import { compareWithBruteForce } from '../helpers/linearizability/compare-with-brute-force.ts';
+import { compareWithBruteForce, shapeOf } from '../helpers/linearizability/compare-with-brute-force.ts';
 import { randomHistory, type Subject } from '../helpers/linearizability/random-history.ts';
 import { Random } from '../helpers/linearizability/random.ts';
 import { collectionSubject, registerSubject, subjects, withSizes } from '../helpers/linearizability/subjects.ts';
@@ -29,6 +30,16 @@ describe('every verdict and certificate agrees with brute force', () => {
     expect(tally.holds).toBeGreaterThan(histories * MIN_SHARE);
     expect(tally.violated).toBeGreaterThan(histories * MIN_SHARE);
   });
+});
+
+// A search watches for changes in place only if it doesn't know the function.
+test.each(subjects)('the step of $name changes nothing in place', ({ spec: name, subject }) => {
+  const spec = specOf(name);
+  const watched: Spec = { ...spec, step: (state, call) => spec.step(state, call) };
+  for (let seed = 0; seed < scaled(300); seed++) {
+    const history = randomHistory(subject, shapeOf(seed), seed);
+    expect(() => checkLinearizability(history, { spec: watched, generic: true, trustHints: true })).not.toThrow();
+  }
 });
 
 describe('also with swaps', () => {

@@ -83,7 +83,7 @@ export function leaseSpec(requests: readonly LeaseRequest[], rules: LeaseRules, 
     return afterExpiry;
   }
 
-  return markPure({
+  return markPure<State>({
     name: 'leased-lock',
     operations: ['request', 'maybe', 'tick'],
     readOnly: [],

@@ -86,8 +86,8 @@ export function isReadOnly(spec: Spec, call: Call): boolean {
 const pureSteps = new WeakSet<Spec['step']>();
 
 /**
- * Marks the `step` of one of capcheck's own specs as changing nothing in place, which tests verify. Watching for such
- * changes would double the cost of a step.
+ * Marks the `step` of one of capcheck's own specs as changing nothing in place. Watching for such changes would
+ * double the cost of a step.
  */
 export function markPure<State>(spec: Spec<State>): Spec<State> {
   pureSteps.add(spec.step);

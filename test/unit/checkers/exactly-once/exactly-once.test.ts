@@ -39,6 +39,43 @@ describe('reads', () => {
     expect(messageOf(listing(retried(), charge('a', 7)))).toMatch(/lists item a with 7, but .* specified 100\.$/);
   });
 
+  describe('after many retries', () => {
+    const RETRIES = 200;
+
+    /** Each retry times out, and is followed by a list. */
+    function storm(): Recording {
+      const recording = new Recording();
+      for (let process = 10; process < 10 + RETRIES; process++)
+        recording
+          .invoke(process, 'charge', charge('a'))
+          .complete(process, 'info')
+          .perform(9, 'listCharges', null, [charge('a')]);
+      return recording;
+    }
+
+    test('a list is compared with a few attempts, not with each', () => {
+      let comparisons = 0;
+      const matches = (requested: unknown, found: unknown): boolean => {
+        comparisons++;
+        return requested === found;
+      };
+      // No attempt matches these lists, so none ends the comparison early.
+      const recording = storm();
+      for (let i = 0; i < RETRIES; i++) recording.perform(9, 'listCharges', null, [charge('a', 8)]);
+      expect(summaryOf(exactlyOnce({ ...CHARGES, matches }).check(recording.history()))).toMatch(
+        /^violated( altered)+$/,
+      );
+      expect(comparisons).toBeLessThan(20 * RETRIES);
+    });
+
+    test('an attempt with another outcome or content still counts', () => {
+      expect(summaryOf(listing(storm().perform(1, 'charge', charge('a')), charge('a')))).toBe('holds');
+      expect(summaryOf(listing(storm().perform(1, 'charge', charge('a', 7)), charge('a')))).toMatch(
+        /^violated( altered)+$/,
+      );
+    });
+  });
+
   test('a key that is never sent twice tests nothing, unless no repeat is required', () => {
     const once = new Recording()
       .perform(1, 'charge', charge('a'))
