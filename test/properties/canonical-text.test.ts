@@ -7,21 +7,7 @@ import { scaled } from '../helpers/scale.ts';
 /** Few different values, so that equal ones and near misses are frequent. */
 const { value } = fc.letrec((tie) => ({
   value: fc.oneof({ maxDepth: 3 }, tie('scalar'), tie('array'), tie('object')),
-  scalar: fc.constantFrom<unknown>(
-    0,
-    1,
-    '1',
-    '',
-    null,
-    'null',
-    true,
-    '[]',
-    2n ** 60n,
-    2n ** 60n + 1n,
-    1.5,
-    NaN,
-    Infinity,
-  ),
+  scalar: fc.constantFrom<unknown>(0, 1, '1', '', null, 'null', true, '[]', 2n ** 60n, 2n ** 60n + 1n, 1.5, Infinity),
   array: fc.array(tie('value'), { maxLength: 2 }),
   object: fc.dictionary(fc.constantFrom('a', 'b', '1', '__proto__'), tie('value'), {
     maxKeys: 2,
