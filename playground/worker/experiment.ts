@@ -63,7 +63,7 @@ export async function conductExperiment(
       if (seed === undefined || setting.scenario !== undefined) return [];
       return { label, request: { ...setting, seed, removed: [], added: [] } };
     }),
-    html: await htmlOf(experimentPage(judged, comparison, plotted)),
+    html: await htmlOf(experimentPage(judged, comparison, plotted, false)),
     name: `experiment-${base.name}-${experiment.name}`,
   };
 }

@@ -320,7 +320,7 @@ test('a search does not say that a case still fails if a variable has fixed it',
   await project.capcheck(LONG);
   vi.stubEnv('IDS_EDITION', 'correct');
   const { code, err } = await project.capcheck(SHORT);
-  expect(err).toMatch(/^earlier failure \S+: fixed$/m);
+  expect(err).toMatch(/^trying the case (\S+) again\nearlier failure \1: fixed$/m);
   expect(code).toBe(0);
 });
 

@@ -1,7 +1,9 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { between, rowsOf } from '../helpers/report/html.ts';
+import { halvesOf } from '../../src/checkers/core/claims/halves.ts';
+import { deadLinksIn } from '../helpers/report/dead-links.ts';
+import { between, everyMatch, rowsOf, textOf } from '../helpers/report/html.ts';
 import { type Finished, runBuiltCli } from '../helpers/run-built-cli.ts';
 import { runCliIn } from '../helpers/run-cli-here.ts';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';
@@ -69,16 +71,22 @@ describe('capcheck tour', () => {
     }
   });
 
-  test('writes a page for the price of each choice, which the index links', () => {
+  test('has a page for the price of each choice, which is linked, and does not look like a failure', () => {
     for (const { name, claim } of SYSTEMS) {
-      const links = read('index.html').matchAll(new RegExp(`href="(case-${name}\\+[^"]*)">given up: see one`, 'g'));
-      const pages = [...links].map(([, page = '']) => read(page));
-      expect(
-        pages.some((html) => html.includes(`Allowed as the price of ${claim.cap}`)),
-        name,
-      ).toBe(true);
-      for (const html of pages) expect(html.includes('triggered by a partition.</h1>'), name).toBe(true);
+      const pages = everyMatch(read('index.html'), new RegExp(`href="(case-${name}\\+[^"]*)">given up`, 'g'));
+      expect(pages, name).toHaveLength(halvesOf(claim).length);
+      for (const page of pages) {
+        expect(between(read(`system-${name}.html`), '<header', '</header>')).toContain(`href="${page}"`);
+        expect(textOf(between(read(page), '<h1', '</header>'))).toMatch(
+          /chooses (consistency|availability), and pays .* This is not a bug\..*triggered by a partition\./,
+        );
+        expect(textOf(read(page)), page).not.toMatch(/violat|got no result/);
+      }
     }
+  });
+
+  test('writes no dead link', () => {
+    expect(deadLinksIn(join(cwd, 'reports'))).toEqual([]);
   });
 
   test('each claimed property holds in the first table of the report, and links only bugs of its system', () => {
@@ -86,7 +94,7 @@ describe('capcheck tour', () => {
     const rows = rowsOf(between(index, '<table', '</table>')).slice(1);
     expect(rows).toHaveLength(SYSTEMS.length);
     for (const cell of rows.flatMap((row) => row.slice(2, 8)))
-      expect(cell).toMatch(/^✓ holds|^given up: see one |^\w+ \w+( instead, .* holds)?$/);
+      expect(cell).toMatch(/^✓ holds|^given up .*\(see an example\)$|^does not apply \(\w.*\)/);
     for (const row of between(index, '<tbody', '</tbody>').split('</tr>'))
       for (const [link] of row.matchAll(/href="case-[^"]*/g))
         expect(link).toMatch(new RegExp(`case-${/system-([\w-]+)\.html/.exec(row)?.[1]}[-+]`));

@@ -9,6 +9,7 @@ import type { FailureCase } from '../../report/html/report-view.ts';
 import { chooseSteps } from '../../report/html/sequence/choose-steps.ts';
 import type { StepSequence } from '../../report/html/sequence/step.ts';
 import { momentsOf } from '../../report/html/states/panels.ts';
+import { cutsOf } from '../../report/html/states/states.ts';
 import { compareCode, variantChanges } from '../../search/explain/compare-code.ts';
 import type { ReasonNeeded } from '../../search/explain/diagnosis.ts';
 import { withoutFault, withoutOperation } from '../../search/explain/explain-plan.ts';
@@ -76,7 +77,8 @@ function watch(system: System, view: CaseView, sequence: StepSequence, { plan, d
   const others = plan.operations.length <= WATCHED_OTHERS.operations ? sequence.steps.slice(-WATCHED_OTHERS.steps) : [];
   const steps = [...sequence.steps.filter(({ role }) => role !== undefined).slice(-WATCHED_OTHERS.steps), ...others];
   const microsOf = (nanos: number): number => Math.floor(nanos / NANOS_PER_MICRO);
-  const moments = [0, ...momentsOf(view, sequence), ...steps.map(({ nanos }) => nanos)];
+  const cuts = cutsOf(sequence).map(({ fromNanos }) => fromNanos);
+  const moments = [0, ...momentsOf(view, sequence), ...cuts, ...steps.map(({ nanos }) => nanos)];
   const watched = [...new Set(moments.map(microsOf))].sort((a, b) => a - b);
   const sources = new SourceRecorder(steps.map(({ nanos, sentNanos = nanos }) => microsOf(sentNanos)));
   const run = simulate(system, plan, {

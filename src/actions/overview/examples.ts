@@ -94,13 +94,9 @@ export async function keepPrice(
   const name = `${fileNameOf(priced.name)}.json`;
   const earlier = attempt(() => readCase([priced], join(directory, 'cases', name)));
   const usable = (shrink || runs < 1) && earlier?.shrunk === undefined ? undefined : earlier;
-  const known = await keepExample(
-    priced,
-    shippedCase(system, shippedPriceName(system, price)) ?? usable,
-    directory,
-    name,
-  );
-  if (known !== undefined) return known;
+  const shipped = shippedCase(system, shippedPriceName(system, price));
+  const known = await keepExample(priced, shipped ?? usable, directory, name);
+  if (known !== undefined) return { ...known, ...(shipped && { isStored: true }) };
 
   const what = `example of what ${system.name} gives up`;
   if (runs < 1) {

@@ -152,6 +152,7 @@ async function tryAgain(
   // Other flags make another test, which may be unable to show the failure.
   if (recorded !== undefined && !isDeepStrictEqual(recorded.plan.options ?? {}, system.source?.options ?? {}))
     return leave('it was found with other flags');
+  if (recorded !== undefined && isBug(result)) terminal.err(`trying the case ${entry.caseFile} again\n`);
   const rechecked = recorded && (await recheck(system, recorded, guarantee).catch(ifStopped));
   const verdict = rechecked?.verdict ?? (isUnchanged ? 'violated' : undefined);
   if (verdict === undefined) return leave('its case was not replayed');

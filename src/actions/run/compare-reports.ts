@@ -40,7 +40,7 @@ export function compareReports(
     const { tradeoffs } = judgeRow(systems, runs, { codeVersion: '' }).facts.claim;
     const comparison = compareDesigns(subject, designs, tradeoffs.length > 0 ? tradeoffs : designs[1]!.score.tradeoffs);
     const page = comparisonPageName('compared', subject);
-    writeOwnFile(join(directory, page), 'page', pageText(comparisonPage(comparison)));
+    writeOwnFile(join(directory, page), 'page', pageText(comparisonPage(comparison, true)));
     return { subject, page, headline: comparisonHeadline(comparison) };
   });
   return { name: other.name, pages, onlyHere: [...own.difference(others)], onlyThere: [...others.difference(own)] };

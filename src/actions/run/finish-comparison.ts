@@ -21,6 +21,7 @@ import { subjectKey } from '../../search/plans/setting.ts';
 import { writeOwnFile } from '../../support/own-files.ts';
 import { prepareDirectory } from '../../support/prepare-directory.ts';
 import { keepingViolation } from '../keep-violation.ts';
+import { addToOverview } from '../overview/update-overview.ts';
 import { finish, type Finished } from './finish.ts';
 
 /** Like `finish`, for a campaign of several designs. On the console, one table replaces their scorecards. */
@@ -39,7 +40,7 @@ export async function finishComparison(
     finished,
     summary,
     designsPageName(comparison),
-    () => pageText(comparisonPage(comparison)),
+    (hasIndex) => pageText(comparisonPage(comparison, hasIndex)),
     terminal,
   );
   const lines = [
@@ -72,10 +73,10 @@ export async function finishExperiment(
     return { ...design, label: twin === undefined ? side!.label : system.name };
   });
   const comparison = compareDesigns(system.name, designs, system.claim.tradeoffs);
-  const render = async (): Promise<string> =>
-    pageText(
-      experimentPage(judged, comparison, typeof experiment.faults === 'string' ? [] : await plot(finished, designs)),
-    );
+  const render = async (hasIndex: boolean): Promise<string> => {
+    const plotted = typeof experiment.faults === 'string' ? [] : await plot(finished, designs);
+    return pageText(experimentPage(judged, comparison, plotted, hasIndex));
+  };
   const name = comparisonPageName('experiment', system.name, experiment.name);
   const page = await writePage(finished, summary, name, render, terminal);
   const columns = terminal.columns ?? Infinity;
@@ -135,17 +136,21 @@ async function plot(
   return plotted;
 }
 
+/** Writes the page, and links it from the overview, if the command has written one. */
 function writePage(
-  { directory }: Finished,
-  { verdict }: CampaignSummary,
+  { directory, systems }: Finished,
+  { verdict, report, systems: scores }: CampaignSummary,
   name: string,
-  render: () => string | Promise<string>,
+  render: (hasIndex: boolean) => string | Promise<string>,
   terminal: Terminal,
 ): Promise<string | null> {
   return keepingViolation(verdict, terminal, async () => {
     const path = join(directory!, name);
     prepareDirectory(directory!);
-    writeOwnFile(path, 'page', await render());
+    writeOwnFile(path, 'page', await render(report !== null));
+    const names = scores.flatMap(({ system, design }) => [system, design.system]);
+    const compared = systems.filter((system) => names.includes(system.name));
+    if (report !== null) await addToOverview(path, compared, terminal);
     return path;
   });
 }

@@ -83,7 +83,8 @@ export async function regenerateReport(
       });
       if (opened === undefined) return;
       const explained = await unlessDamaged(explanationPath(path), () => explanationBeside(path));
-      const failure = await loadFailureCase(opened, explained ?? {});
+      const loaded = await loadFailureCase(opened, explained ?? {});
+      const failure = { ...loaded, ...(entry?.isStored && { isStored: entry.isStored }) };
       const { system, recorded } = opened;
       if (hasRecording(recorded) && failure.result.digest !== recorded.digest)
         terminal.err(

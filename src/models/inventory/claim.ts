@@ -20,7 +20,7 @@ export const CLAIM: Claim = {
     'external-consistency': 'no transactions',
     'exactly-once-charging': 'no payments',
     'exactly-once': 'no messages',
-    convergence: 'one primary',
+    convergence: 'all copies follow one primary',
   },
   statement:
     'Reserved and sold units never exceed the stock. A reservation is held until it expires, and its units are ' +

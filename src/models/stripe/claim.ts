@@ -32,7 +32,7 @@ export const TERMS: Terms = {
 export const CLAIM: Claim = {
   cap: 'CP',
   scope: 'Payments, settings and the ledger, within one region.',
-  doesNotApply: { convergence: 'one primary' },
+  doesNotApply: { convergence: 'all copies follow one primary' },
   statement:
     'Requests with the same idempotency key get the same response, and money moves exactly once, despite ' +
     'retries and crashes. Captures never exceed the authorized amount, and refunds never exceed the captured ' +

@@ -27,10 +27,10 @@ export const CLAIM: Claim = {
   cap: 'CP',
   scope: "Sends, within the sender's region. Between regions, messages wait in queues.",
   doesNotApply: {
-    linearizability: 'no registers',
+    linearizability: 'no values that clients overwrite',
     'external-consistency': 'no transactions',
     'exactly-once-charging': 'no payments',
-    convergence: 'one primary',
+    convergence: 'all copies follow one primary',
   },
   statement:
     "A message that has its first tick is shown to its recipient exactly once, after its sender's earlier " +

@@ -23,6 +23,10 @@ export function comparisonPageName(kind: 'designs' | 'experiment' | 'compared', 
   return `${kind}-${safePart(names.join('-').toLowerCase())}.html`;
 }
 
+export function isComparisonPage(path: string): boolean {
+  return /^(designs|experiment|compared)-[^/]+$/.test(path);
+}
+
 /** Marks the page of a run in which a limitation excused requests. */
 export const EXCUSED_SUFFIX = '.excused';
 

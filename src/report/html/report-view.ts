@@ -169,6 +169,13 @@ export interface OtherRuns {
   readonly onlyThere: readonly string[];
 }
 
+/** The page of an experiment or a comparison, in the report's folder. */
+export interface ComparisonLink {
+  readonly page: string;
+  /** Begins with the name of the system. */
+  readonly title: string;
+}
+
 /** Extra measurements to show on the index page. */
 export interface Measured {
   /** Why the runs don't prove that anything holds (for example, they were interrupted). */
@@ -177,6 +184,7 @@ export interface Measured {
   readonly rows?: readonly OverviewRow[];
   /** The paths of further pages, relative to the index. */
   readonly otherPages?: readonly string[];
+  readonly comparisons?: readonly ComparisonLink[];
   readonly recall?: RecallSummary;
   readonly boundary?: readonly BoundaryRow[];
   readonly other?: OtherRuns;

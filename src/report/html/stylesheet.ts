@@ -335,6 +335,8 @@ const SEQUENCE = `
 .headline nav { float: right; margin-left: 1rem; }
 .headline .overline { margin: 0; max-width: none; font-size: .875rem; }
 .headline h1.sentence { font-size: 1.5rem; margin: .1rem 0 .3rem; max-width: none; }
+.price { --bad: var(--process); --bad-ground: color-mix(in srgb, var(--process) 10%, var(--ground)); }
+.price .standing { margin: .4rem 0 .6rem; padding: .4rem .9rem; max-width: none; border-color: var(--process); font-size: .95rem; }
 .headline .witness { margin: 0 0 .6rem; font-size: .95rem; line-height: 1.4; max-width: none; }
 .caption { margin: .3rem 0 .8rem; max-width: none; font-size: .8rem; color: var(--quiet); }
 .caption label { margin-left: .8rem; color: var(--link); white-space: nowrap; cursor: pointer; }
@@ -406,6 +408,7 @@ const SEQUENCE = `
 /** The index and the pages of systems. */
 const OVERVIEW = `
 main.index { padding-top: 0; max-width: 84rem; }
+.index header > nav { margin-top: .6rem; }
 .index h1 { margin-bottom: .3rem; max-width: none; }
 .index .lead { margin: 0; max-width: none; }
 .toolbar { display: flex; flex-wrap: wrap; justify-content: space-between; align-items: center; gap: 0 2rem; }
@@ -413,9 +416,11 @@ main.index { padding-top: 0; max-width: 84rem; }
 .toolbar .filters { margin: 0; }
 .toolbar .filters label { display: flex; flex-flow: row wrap; align-items: center; gap: 0 .5rem; }
 .systems thead th { color: var(--ink); font-size: .9rem; font-weight: 600; vertical-align: top; }
+#systems > p { margin: 0 0 .4rem; max-width: none; font-size: .9rem; }
 .systems .absent { color: var(--quiet); font-size: .85rem; }
 .systems .given-up { color: var(--process); }
 .systems small { color: var(--quiet); font-size: .78rem; font-weight: 400; }
+.systems a small { color: inherit; }
 .systems .cap { border: 0; padding: 0; vertical-align: baseline; color: var(--ink); }
 .systems .example { font-size: .78rem; white-space: nowrap; }
 .systems a { display: inline-block; min-height: 1.5rem; }

@@ -12,7 +12,7 @@ import { failureHeadline } from './case/headline.ts';
 import { indexPage } from './overview/index-page.tsx';
 import { systemPage, systemPageStamp } from './overview/system-page.tsx';
 import { casePage, historyPage } from './page-html.ts';
-import { casePageName, historyPageName, systemPageName } from './page-names.ts';
+import { casePageName, historyPageName, isComparisonPage, systemPageName } from './page-names.ts';
 import {
   type CaseLink,
   type CheckedHistory,
@@ -59,7 +59,10 @@ export async function writePages(
     [...results, ...cases.map(({ result }) => result), ...(measured.rows ?? [])].map(({ system }) => system),
   );
   const linked = new Set([INDEX, ...cases.map(({ page }) => page), ...[...names].map(systemPageName)]);
-  const otherPages = pagesBelow(directory, MAX_DEPTH).filter((path) => !linked.has(path));
+  const unlinked = pagesBelow(directory, MAX_DEPTH).filter((path) => !linked.has(path));
+  const read = (file: string): string | undefined => attempt(() => readFileSync(join(directory, file), 'utf8'));
+  const comparisons = unlinked.filter(isComparisonPage).map((page) => ({ page, title: titleOf(read(page)) ?? page }));
+  const otherPages = unlinked.filter((path) => !isComparisonPage(path));
   const isLost = ({ result, failure, page }: CaseLink): boolean =>
     isPrice(result) && failure === undefined && !existsSync(join(directory, page));
   const links = cases.filter((link) => !isLost(link));
@@ -67,9 +70,7 @@ export async function writePages(
   const { prices } = viewOf(systems, results, links, measured);
   for (const { page } of links.filter((link) => isPrice(link.result) && !prices.includes(link)))
     if (isOwnFile(join(directory, page), 'page')) rmSync(join(directory, page));
-  const pages = renderPages(systems, results, links, { ...measured, otherPages }, (file) =>
-    attempt(() => readFileSync(join(directory, file), 'utf8')),
-  );
+  const pages = renderPages(systems, results, links, { ...measured, otherPages, comparisons }, read);
   for (const { file } of pages) refuseForeignFile(join(directory, file), 'page');
   for (const { file, html } of pages) writeAtomically(join(directory, file), html);
   return join(directory, INDEX);
@@ -78,6 +79,12 @@ export async function writePages(
 const INDEX = 'index.html';
 /** The depth of the folder of a saved run: `runs/SYSTEM/SEED`. */
 const MAX_DEPTH = 3;
+
+/** The title of one of our pages, without the renderer's escapes. */
+function titleOf(html = ''): string | undefined {
+  const title = /<title>([^<]*)/.exec(html)?.[1];
+  return title?.replaceAll('&lt;', '<').replaceAll('&quot;', '"').replaceAll('&amp;', '&');
+}
 
 /** Lists our pages. Another report in a subfolder is represented by its index. */
 function pagesBelow(folder: string, depth: number): readonly string[] {

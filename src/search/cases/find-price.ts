@@ -1,4 +1,4 @@
-import { IN_PARTITION, timesPaid } from '../../checkers/core/claims/prices.ts';
+import { IN_PARTITION, isUnknownOutcome, timesPaid } from '../../checkers/core/claims/prices.ts';
 import type { Run } from '../../definition/run.ts';
 import { designOf } from '../../definition/systems/designs.ts';
 import type { System } from '../../definition/systems/system.ts';
@@ -28,6 +28,11 @@ export function runsPaying(price: string, results: readonly SeedResult[]): reado
   return paying.toSorted((a, b) => noise(a) - noise(b) || a.seed - b.seed).slice(0, MAX_RERUNS);
 }
 
+/** The two cases in the proof of the CAP theorem: across a partition, a request fails, or a read misses a write. */
+export function isClearExample({ kind }: Signature): boolean {
+  return kind.endsWith(IN_PARTITION) && !isUnknownOutcome(kind);
+}
+
 /**
  * Finds the run that shows a price best. Undefined if no run shows it.
  *
@@ -42,7 +47,7 @@ export async function findPrice(priced: System, paying: readonly SeedResult[]): 
     const rerun = checkRun(priced, await execute(priced, drawPlan(priced, result)));
     const expected = signatureOf(rerun.result.claimResult, priced, null, price);
     if (expected === undefined) continue;
-    if (expected.kind.endsWith(IN_PARTITION)) return { run: rerun.run, expected };
+    if (isClearExample(expected)) return { run: rerun.run, expected };
     best ??= { run: rerun.run, expected };
   }
   return best;

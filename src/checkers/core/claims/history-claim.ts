@@ -51,7 +51,7 @@ export interface HistoryClaim extends Vocabulary {
    * `{ write: { 'over quota': 30 }, read: { fallback: 50 } }`. If one rises without a bound, the result is `unknown`.
    */
   readonly maxPercentInFaults?: OutcomeBounds;
-  /** Why some properties in the overview don't apply, in a word or two, as in `{ convergence: 'one copy' }`. */
+  /** Why some properties in the overview don't apply, in a few words, as in `{ convergence: 'one copy' }`. */
   readonly doesNotApply?: Readonly<Partial<Record<NonNullable<Guarantee['property']>['name'], string>>>;
   readonly statement: string;
   /** Notes that appear with every result, such as a way in which a model is stronger than the real system. */

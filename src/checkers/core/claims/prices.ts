@@ -16,15 +16,28 @@ import type { CapChoice, HistoryClaim } from './history-claim.ts';
 /** Ends the kind of a witness that needs a partition. Shrinking keeps the kind, and with it the partition. */
 export const IN_PARTITION = '-in-partition';
 
+/**
+ * The kinds of a request that was not served, the clearest first: one that failed, and then one whose outcome is unknown.
+ * Shrinking keeps the kind, so a failure stays definite.
+ */
+const UNSERVED: Readonly<Record<string, string>> = {
+  [`failed-write${IN_PARTITION}`]: 'A write failed without a quorum.',
+  [`failed-read${IN_PARTITION}`]: 'A read failed without a quorum.',
+  [`unserved-write${IN_PARTITION}`]: 'A write got no result without a quorum.',
+  [`unserved-read${IN_PARTITION}`]: 'A read got no result without a quorum.',
+};
+
+/** Whether the client of such a request can't tell if it took effect. */
+export function isUnknownOutcome(kind: string): boolean {
+  return kind in UNSERVED && kind.startsWith('unserved');
+}
+
 /** The price of CP. */
 export const REFUSAL_PRICE: Guarantee = {
   name: 'refusal',
   promise: 'A client that is cut off from the majority is served.',
   evidence: 'black-box',
-  anomalies: {
-    [`unserved-write${IN_PARTITION}`]: 'A client could not write without a quorum.',
-    [`unserved-read${IN_PARTITION}`]: 'A client could not read without a quorum.',
-  },
+  anomalies: UNSERVED,
   check: checkRefusal,
 };
 
@@ -35,19 +48,21 @@ function checkRefusal(history: History): Verdict {
   const requests = requestsOf(history).filter((request) => requiresQuorum(classOf(history, request)));
   // An earlier success shows that the system was running.
   const lastServed = new Map<number, Invocation>();
-  const writes: Anomaly[] = [];
-  const reads: Anomaly[] = [];
+  const anomalies: Anomaly[] = [];
   for (const request of requests) {
     const served = lastServed.get(cluster.clientOf(request));
     if (request.outcome === 'ok') lastServed.set(cluster.clientOf(request), request);
     if (served === undefined || request.completion === undefined || isAnswered(history, request)) continue;
     if (!side.has(request, 0) || !isPartitioned(cluster, request)) continue;
-    const outcome = request.outcome === 'fail' ? sentence`failed` : sentence`got no result`;
-    const text = sentence`${request} ${outcome} while its client was cut off from a quorum. Earlier, ${served} had succeeded.`;
-    if (isRead(history, request)) reads.push({ kind: `unserved-read${IN_PARTITION}`, ...text });
-    else writes.push({ kind: `unserved-write${IN_PARTITION}`, ...text });
+    const isDefinite = request.outcome === 'fail';
+    const outcome = isDefinite ? sentence`failed` : sentence`got no result`;
+    anomalies.push({
+      kind: `${isDefinite ? 'failed' : 'unserved'}-${isRead(history, request) ? 'read' : 'write'}${IN_PARTITION}`,
+      ...sentence`${request} ${outcome} while its client was cut off from a quorum. Earlier, ${served} had succeeded.`,
+    });
   }
-  return verdictOf([...writes, ...reads], { requests: requests.length });
+  const ranked = Object.keys(UNSERVED).flatMap((kind) => anomalies.filter((one) => one.kind === kind));
+  return verdictOf(ranked, { requests: requests.length });
 }
 
 function priceOf({ name, meaning, measure, givesUp }: Tradeoff): Guarantee {

@@ -6,13 +6,15 @@ import { shownKind } from '../../../checkers/core/implicit-guarantees.ts';
 import { countOf, durationText, words } from '../../../history/text/plain-text.ts';
 import { ExercisedList, ScrollTable, Section, TableHead, Terms, VerdictMark } from '../document.tsx';
 import { faultGroupOf, faultText } from '../faults.ts';
+import { isPrice } from '../report-view.ts';
 import { type CaseView, momentText } from './case-view.ts';
 import { CitedSentence } from './cited-sentence.tsx';
 
 /** The facts of a run as a list of names and values. */
 export function CaseFacts({ view }: { readonly view: CaseView }): VNode | null {
-  const { failure, witness, system, claim, history } = view;
+  const { failure, system, claim, history } = view;
   if (failure === undefined) return null;
+  const witness = isPrice(failure.result) ? undefined : view.witness;
   const { result, run, codeVersion } = failure;
   const promise = witness === undefined ? undefined : findGuarantee(witness.guarantee, claim)?.promise;
   return (

@@ -18,7 +18,7 @@ import { systemPageName } from '../page-names.ts';
 import { type CheckedHistory, type FailureCase, isPrice, isViolated, type SystemFacts } from '../report-view.ts';
 import { Conclusion } from '../sequence/sequence-section.tsx';
 import type { CaseView } from './case-view.ts';
-import { priceTitle, standingOfChoice } from './choice-standing.ts';
+import { priceWordingOf, standingOfSettings } from './choice-standing.ts';
 import { CitedSentence } from './cited-sentence.tsx';
 import { Where } from './code-section.tsx';
 import { failureHeadline, violationSentence } from './headline.ts';
@@ -36,45 +36,68 @@ interface CaseHeaderProps {
 export function CaseHeader({ view, failure, isAlone }: CaseHeaderProps): VNode {
   const { witness, system } = view;
   const { result } = failure;
-  const headline = witness ? failureHeadline(failure, system) : headlineOf(view);
+  const happened = witness ? failureHeadline(failure, system) : headlineOf(view);
+  const price = priceWordingOf(view);
+  const headline = price?.headline ?? happened;
   return (
     <header class={headline.length > LONG_HEADLINE ? 'headline long' : 'headline'}>
       {!isAlone && <Breadcrumb result={result} />}
       <p class="overline">
         {withoutPrice(result.system)}
         {result.variant !== null && <> · {result.variant}</>}
-        {witness !== undefined && (
-          <> · {isPrice(result) ? priceTitle(result, system) : `${words(witness.guarantee)} violated`}</>
-        )}
+        {witness !== undefined && <> · {price?.title ?? `${words(witness.guarantee)} violated`}</>}
       </p>
       <h1 class="sentence">{headline}</h1>
-      <WitnessSentence view={view} />
+      {price !== undefined && (
+        <p class="standing">
+          <strong>This is not a bug.</strong> {price.explanation}
+        </p>
+      )}
+      <WitnessSentence view={view} opening={price && happened} />
       <Where view={view} />
     </header>
   );
 }
 
-function WitnessSentence({ view }: { readonly view: CaseView }): VNode | null {
+interface WitnessProps {
+  readonly view: CaseView;
+  /** What happened, if the headline doesn't say it. */
+  readonly opening?: string | undefined;
+}
+
+function WitnessSentence({ view, opening }: WitnessProps): VNode | null {
   if (view.witness === undefined) return null;
   return (
     <p class="witness">
+      {opening !== undefined && <b>{opening} </b>}
       <CitedSentence view={view} parts={view.witness.anomaly.parts} />
     </p>
   );
 }
 
 /** The classification of the failure (bug or expected), its facts, and the command that reproduces it. */
-export function CaseSummary({ view, failure }: Omit<CaseHeaderProps, 'isAlone'>): VNode {
+export function CaseSummary({ view, failure, isAlone }: CaseHeaderProps): VNode {
   const { witness, system } = view;
   const { result } = failure;
   const standing = standingOf(result, system, view.faults.length > 0);
   const name = withoutPrice(result.system);
+  const price = priceWordingOf(view);
+  const violation = price === undefined ? witness : undefined;
+  const isJudged = witness
+    ? price === undefined
+    : (judgedRun(view)?.standing ?? result.claimResult.verdict) === 'holds';
   return (
     <>
       <div class="opening">
         <div>
           {!isPrice(result) && <Conclusion view={view} />}
-          {(witness !== undefined || (judgedRun(view)?.standing ?? result.claimResult.verdict) === 'holds') && (
+          {price !== undefined && (
+            <p>
+              This run was checked only for its price, and not for what {name} claims in return.{' '}
+              {!isAlone && <a href={systemPageName(name)}>See its verdicts, and how often it pays.</a>}
+            </p>
+          )}
+          {isJudged && (
             <p class={`standing ${standing.kind}`}>
               <strong>{standing.title}.</strong> {standing.text}
             </p>
@@ -87,14 +110,19 @@ export function CaseSummary({ view, failure }: Omit<CaseHeaderProps, 'isAlone'>)
           <dd>
             {name} <CapMark system={system} />
           </dd>
-          {witness !== undefined && <dt>{isPrice(result) ? 'Price' : 'Guarantee'}</dt>}
-          {witness !== undefined && (
-            <dd>
-              {words(witness.guarantee)} <Terms of={view.guarantees.find((one) => one.name === witness.guarantee)} />
-            </dd>
+          {price !== undefined && <dt>Price</dt>}
+          {price !== undefined && <dd>{price.paid}</dd>}
+          {violation !== undefined && (
+            <>
+              <dt>Guarantee</dt>
+              <dd>
+                {words(violation.guarantee)}{' '}
+                <Terms of={view.guarantees.find((one) => one.name === violation.guarantee)} />
+              </dd>
+              <dt>Anomaly</dt>
+              <dd>{shownKind(violation.guarantee, violation.anomaly.kind)}</dd>
+            </>
           )}
-          {witness !== undefined && <dt>Anomaly</dt>}
-          {witness !== undefined && <dd>{shownKind(witness.guarantee, witness.anomaly.kind)}</dd>}
           {witness?.anomaly.source !== undefined && <dt>{sourceLabel(witness.anomaly.kind)}</dt>}
           {witness?.anomaly.source !== undefined && <dd>{witness.anomaly.source}</dd>}
           <dt>Faults</dt>
@@ -105,7 +133,10 @@ export function CaseSummary({ view, failure }: Omit<CaseHeaderProps, 'isAlone'>)
             )}
           </dd>
           <dt>Seed</dt>
-          <dd>{result.seed}</dd>
+          <dd>
+            {result.seed}
+            {failure.isStored && <span class="quiet">, a stored example</span>}
+          </dd>
           {failure.codeVersion !== undefined && <dt>Code</dt>}
           {failure.codeVersion !== undefined && <dd class="code-version">{failure.codeVersion}</dd>}
         </dl>
@@ -161,7 +192,7 @@ interface Standing {
 function standingOf(result: RunResult, system: SystemFacts | undefined, hasFaults: boolean): Standing {
   if (result.outsideFaultModel !== null) return outsideFaultStanding(result, system);
   const { variant } = result;
-  const chosen = variant === null && isViolated(result) ? standingOfChoice(result, system) : undefined;
+  const chosen = variant === null && isViolated(result) ? standingOfSettings(result) : undefined;
   if (chosen !== undefined) return { kind: 'injected', ...chosen };
   if (variant === null && !isViolated(result))
     return {

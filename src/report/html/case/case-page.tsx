@@ -1,6 +1,7 @@
 import { Fragment, type VNode } from 'preact';
 import { measureProgress, type Progress } from '../../../checkers/progress/measure-progress.ts';
 import { progressNotes, progressTables } from '../../../checkers/progress/progress-text.ts';
+import { withoutPrice } from '../../../definition/systems/designs.ts';
 import { describeSync, type LostChanges, lostChangesOf } from '../../../history/lost-changes.ts';
 import { millisText, printable, words } from '../../../history/text/plain-text.ts';
 import { adviseOnFileSystem } from '../../../search/shrink/shrunk-from.ts';
@@ -18,6 +19,7 @@ import { PanelsSection } from '../states/panels-section.tsx';
 import { CaseFacts, FaultList, Verdicts } from './case-facts.tsx';
 import { CaseHeader, CaseSummary, HistoryHeader, HistorySummary } from './case-header.tsx';
 import { type CaseView, caseViewOf } from './case-view.ts';
+import { priceWordingOf } from './choice-standing.ts';
 import { CodeSection } from './code-section.tsx';
 import { ExplainSection } from './explain-section.tsx';
 import { ArgumentSection, OtherAnomalies } from './explanation.tsx';
@@ -49,8 +51,8 @@ export function caseContent(
 ): PageContent {
   const view = caseViewOf(failure, system);
   const { result } = failure;
-  const what = view.witness === undefined ? 'run' : words(view.witness.anomaly.kind);
-  const who = [result.system, ...(result.variant === null ? [] : [result.variant])].join(' ');
+  const what = view.witness === undefined ? 'run' : (priceWordingOf(view)?.title ?? words(view.witness.anomaly.kind));
+  const who = [withoutPrice(result.system), ...(result.variant === null ? [] : [result.variant])].join(' ');
   const title = `${what} in ${who}, seed ${result.seed} · capcheck`;
   const body = system?.pageOf?.(view, failure, isAlone);
   if (body !== undefined) return { title, body };
@@ -59,7 +61,7 @@ export function caseContent(
     view,
     failure,
     <CaseHeader view={view} failure={failure} isAlone={isAlone} />,
-    <CaseSummary view={view} failure={failure} />,
+    <CaseSummary view={view} failure={failure} isAlone={isAlone} />,
     view.isSimulated ? undefined : measureProgress(view.history, { operations: system?.claim.operations ?? {} }),
   );
 }
@@ -114,8 +116,10 @@ function pageOf(
       <Timelines view={listed} points={points} total={view.history.invocations.length} />
     </>
   );
+  // The only verdict of such a page is that the price was paid.
+  const isPrice = priceWordingOf(view) !== undefined;
   const body = (
-    <main id="content">
+    <main id="content" class={isPrice ? 'price' : undefined}>
       {header}
       {panels?.isViolation === true && states}
       {sequence !== undefined && <SequenceSection view={view} sequence={sequence} />}
@@ -135,7 +139,7 @@ function pageOf(
           <FaultList view={view} />
           {progress !== undefined && <ProgressSection progress={progress} />}
           <ObservationsSection view={view} />
-          {(view.failure !== undefined || view.witness !== undefined) && <Verdicts view={view} />}
+          {!isPrice && (view.failure !== undefined || view.witness !== undefined) && <Verdicts view={view} />}
           <Exaggerations rows={exaggerationsOf(view.system, view.failure?.run.plan)} />
           <CaseFacts view={view} />
         </Details>

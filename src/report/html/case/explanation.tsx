@@ -6,6 +6,7 @@ import { operationText } from '../../../history/text/operation-text.ts';
 import { clipped, countOf, countText, words } from '../../../history/text/plain-text.ts';
 import { cite, sentence } from '../../../history/text/sentence.ts';
 import { Section } from '../document.tsx';
+import { isPrice } from '../report-view.ts';
 import type { CaseView } from './case-view.ts';
 import { sentenceText } from './citations.ts';
 import { CitedSentence } from './cited-sentence.tsx';
@@ -43,7 +44,10 @@ export function OtherAnomalies({ view }: { readonly view: CaseView }): VNode | n
   const others = witness?.verdict.anomalies.filter((other) => other !== witness.anomaly) ?? [];
   if (others.length === 0) return null;
   return (
-    <Section id="other-anomalies" title={countOf(others.length, 'more anomaly')}>
+    <Section
+      id="other-anomalies"
+      title={countOf(others.length, view.failure && isPrice(view.failure.result) ? 'more example' : 'more anomaly')}
+    >
       <ol class="steps">
         {others.slice(0, MAX_OTHERS).map((other) => (
           <OtherAnomaly key={other.message} anomaly={other} view={view} />

@@ -65,7 +65,7 @@ export function TrafficSection({ view }: { readonly view: CaseView }): VNode | n
   ]
     .map(withVersions(view))
     .sort((a, b) => a.nanos - b.nanos);
-  const extent = cited.size > 0 ? 'up to the violation' : 'up to the end';
+  const extent = cited.size > 0 ? 'up to the cited operations' : 'up to the end';
   const caption = [
     isComplete
       ? 'All requests and responses'
@@ -96,7 +96,7 @@ export function TrafficSection({ view }: { readonly view: CaseView }): VNode | n
               LAST_ROWS,
               view,
             ),
-            cited.size > 0 ? 'Up to the violation' : 'The end of the run',
+            cited.size > 0 ? 'Up to the cited operations' : 'The end of the run',
           )}
           <details>
             <summary>All {countOf(rows.length, 'row')}</summary>
@@ -146,7 +146,7 @@ function ServerOutput({ view, all }: { readonly view: CaseView; readonly all: re
     <Section id="traffic" title="Server output">
       {near.length < rows.length ? (
         <>
-          {table(near, cited.length > 0 ? 'Around the operations behind the violation' : 'The last lines')}
+          {table(near, cited.length > 0 ? 'Around the cited operations' : 'The last lines')}
           <details>
             <summary>{summary}</summary>
             {table(rows, 'Output, faults and cited operations')}

@@ -91,7 +91,7 @@ export function CostSection({ costs }: { readonly costs: readonly SystemCost[] }
         {hasSplit &&
           ' A request is cut off if its side of a partition lacks a majority of the voters from start to end. ' +
             'These numbers include failovers, and other faults that coincide with a partition. ' +
-            'Anomalies are documented trade-offs, counted with and without a partition. ' +
+            'Anomalies are those that a claim allows, counted with and without a partition. ' +
             'Recovery is the time from the end of the partition until a cut-off client is served again, including any delay from later faults.'}
       </p>
     </Section>
@@ -100,7 +100,7 @@ export function CostSection({ costs }: { readonly costs: readonly SystemCost[] }
 
 export function costTitle(costs: readonly SystemCost[]): string {
   if (!hasPartitions(costs)) return 'Availability';
-  return costs.length > 1 ? 'The cost of each choice' : 'The cost of a partition';
+  return costs.length > 1 ? 'The price of each choice' : 'The price of a partition';
 }
 
 function hasPartitions(costs: readonly SystemCost[]): boolean {

@@ -18,11 +18,25 @@ export function choiceSentence(view: ReportView): string | undefined {
   return `${systems.size > 2 ? `All ${systems.size} systems` : names} kept their CAP choice.`;
 }
 
+/** What a system pays for each of its choices, with a link to the page of an example. */
+export function PriceLinks({ view, name }: Pick<RowProps, 'view' | 'name'>): VNode {
+  const lines = view.summaryOf(name).halves.flatMap(({ cap, price }) => {
+    const example = price && priceCase(view, name, price.name);
+    if (price === undefined || example === undefined) return [];
+    return (
+      <p key={cap} class="lead">
+        See an example of <a href={example.page}>the price of {cap}</a> ({price.text}).
+      </p>
+    );
+  });
+  return <>{lines}</>;
+}
+
 /** A system's choice, its scope, what was measured, and the verdict. */
-export function ChoiceSection({ view }: { readonly view: ReportView }): VNode | null {
+export function ChoiceSection({ view, isLoaded }: Pick<RowProps, 'view' | 'isLoaded'>): VNode | null {
   const name = view.names[0]!;
   const summary = view.summaryOf(name);
-  if (summary.choice === undefined || summary.runs === 0 || outsideClaimOf(view, name) !== undefined) return null;
+  if (summary.choice?.standing === undefined || outsideClaimOf(view, name) !== undefined) return null;
   return (
     <Section id="choices" title="Did it keep its CAP choice?">
       <p class="quiet">
@@ -30,13 +44,13 @@ export function ChoiceSection({ view }: { readonly view: ReportView }): VNode | 
         requests, and the majority serves them. An AP system stays available: every side answers, possibly with outdated
         data. A system's fault model lists the faults that it claims to tolerate.
       </p>
-      {summary.halves.length > 1 && <p>{view.factsOf(name)!.claim.scope}</p>}
+      {isLoaded && summary.halves.length > 1 && <p>{view.factsOf(name)!.claim.scope}</p>}
       <table class="choices stacked">
         <caption>Runs without injected bugs, within the fault model</caption>
         <TableHead titles={['choice', 'scope', 'measured', 'verdict']} />
         <tbody>
           {summary.halves.map((half) => (
-            <ChoiceRow key={half.cap} view={view} name={name} half={half} />
+            <ChoiceRow key={half.cap} view={view} name={name} half={half} isLoaded={isLoaded} />
           ))}
         </tbody>
       </table>
@@ -53,18 +67,19 @@ interface RowProps {
   readonly view: ReportView;
   readonly name: string;
   readonly half: HalfSummary;
+  /** If not, the report has only an outline of the claim, which lacks its limits. */
+  readonly isLoaded: boolean;
 }
 
-function ChoiceRow({ view, name, half }: RowProps): VNode {
+function ChoiceRow({ view, name, half, isLoaded }: RowProps): VNode {
   const { claim } = view.factsOf(name)!;
   const summary = view.summaryOf(name);
-  const { standing, price } = half;
+  const { standing } = half;
   // Most limits are about quorums.
-  const hasLimits = half.cap === 'CP' || summary.halves.length === 1;
+  const hasLimits = isLoaded && (half.cap === 'CP' || summary.halves.length === 1);
   // The first row has the measures of operations that make neither choice.
   const measures = summary.choice!.measures.filter(({ cap = claim.cap }) => cap === half.cap);
   const guarantees = summary.guarantees.filter((one) => countsFor(claim, half.cap, one.name));
-  const example = price && priceCase(view, name, price.name);
   return (
     <tr>
       <th scope="row">
@@ -80,11 +95,6 @@ function ChoiceRow({ view, name, half }: RowProps): VNode {
               <span class="quiet">operations: {operations.join(', ')}</span>
             </p>
           ))}
-          {price && example && (
-            <p>
-              Its price: <a href={example.page}>{price.text}</a>
-            </p>
-          )}
           {(hasLimits ? describeLimits(claim) : []).map((limit) => (
             <p key={limit} class="quiet">
               {limit}
@@ -94,7 +104,7 @@ function ChoiceRow({ view, name, half }: RowProps): VNode {
       </td>
       <td data-label="verdict">
         <p>
-          <VerdictMark verdict={standing!} />{' '}
+          <VerdictMark verdict={standing ?? 'vacuous'} />{' '}
           <span class="quiet">
             {describeHeld({ guarantees })} in {countOf(summary.runs, 'run')}
           </span>

@@ -12,16 +12,17 @@ import {
 } from '../../comparison/compare-designs.ts';
 import type { PageContent } from '../case/case-page.tsx';
 import { ScrollTable, TableHead, VerdictMark } from '../document.tsx';
-import { casePageName } from '../page-names.ts';
+import { casePageName, systemPageName } from '../page-names.ts';
 import { PROFILE_TERMS } from './profile.tsx';
 import { MeasureText } from './share.tsx';
 
 /** The page that compares designs. It belongs in the folder that has the pages of their failures. */
-export function comparisonPage(comparison: DesignComparison): PageContent {
+export function comparisonPage(comparison: DesignComparison, hasIndex: boolean): PageContent {
   const { system, designs } = comparison;
   const body = (
     <main id="content" class="index">
       <header>
+        {hasIndex && <ReportLinks {...comparison} />}
         <p class="overline">capcheck comparison · {system}</p>
         <h1 class="sentence">{comparisonHeadline(comparison)}</h1>
         <p class="lead">{comparison.method}</p>
@@ -29,7 +30,23 @@ export function comparisonPage(comparison: DesignComparison): PageContent {
       <ComparisonTables {...comparison} />
     </main>
   );
-  return { title: `${system}: ${listText(designs.map(({ label }) => label))}`, body };
+  return { title: `${system}: comparison of ${listText(designs.map(({ label }) => label))}`, body };
+}
+
+/** Links to the overview, and to the page of each design. */
+export function ReportLinks({ designs }: DesignComparison): VNode {
+  const names = new Set(designs.flatMap(({ runs }) => runs[0]?.system ?? []));
+  return (
+    <nav aria-label="Breadcrumb">
+      <a href="index.html">Report</a>
+      {[...names].map((name, i) => (
+        <span key={name}>
+          {i === 0 ? ' / ' : ', '}
+          <a href={systemPageName(name)}>{name}</a>
+        </span>
+      ))}
+    </nav>
+  );
 }
 
 export function comparisonHeadline({ designs, differing }: DesignComparison): string {

@@ -8,7 +8,7 @@ import { Section } from '../document.tsx';
 import { TimeScale } from '../plots/frame.tsx';
 import { GoodputPlot } from '../plots/goodput-plot.tsx';
 import { BarChart } from './bar-chart.tsx';
-import { ComparisonTables } from './comparison-page.tsx';
+import { ComparisonTables, ReportLinks } from './comparison-page.tsx';
 import { ProfileSection } from './profile.tsx';
 import { ResultMark } from './result-mark.tsx';
 
@@ -24,11 +24,13 @@ export function experimentPage(
   { name, statement, source, result, expected, findings }: JudgedExperiment,
   comparison: DesignComparison,
   plotted: readonly PlottedRun[],
+  hasIndex: boolean,
 ): PageContent {
   const { system, method, designs } = comparison;
   const body = (
     <main id="content" class="index">
       <header>
+        {hasIndex && <ReportLinks {...comparison} />}
         <p class="overline">
           capcheck experiment · {system} · {name}
         </p>
@@ -56,7 +58,7 @@ export function experimentPage(
       </Section>
     </main>
   );
-  return { title: `${system}: ${name}`, body };
+  return { title: `${system}: experiment ${name}`, body };
 }
 
 function Incident({ plotted }: { readonly plotted: readonly PlottedRun[] }): VNode {

@@ -1,7 +1,7 @@
 import type { VNode } from 'preact';
 import type { Standing } from '../../../checkers/core/claims/summary.ts';
 import { parseDesign } from '../../../definition/systems/designs.ts';
-import { countOf, listText, partOf } from '../../../history/text/plain-text.ts';
+import { countOf, countText, listText, partOf } from '../../../history/text/plain-text.ts';
 import type { RunResult } from '../../../search/plans/run-result.ts';
 import { Section } from '../document.tsx';
 import { documentText } from '../page-html.ts';
@@ -21,7 +21,7 @@ import { type Expected, expectedOutsideFault, ExpectedTable, expectedVariants } 
 import { FailureList, hasFailureList, LatestFailures } from './failures.tsx';
 import { Guarantees } from './guarantees.tsx';
 import { BoundaryTable, RecallTable } from './measured-tables.tsx';
-import { OtherPages } from './other-pages.tsx';
+import { ComparisonList, COMPARISONS_TITLE, OtherPages } from './other-pages.tsx';
 import { costsOf } from './system-cost.ts';
 import { DesignsTable, SystemsTable } from './systems-table.tsx';
 
@@ -57,7 +57,9 @@ export function indexPage(report: ReportView): string {
       <header>
         <p class="overline">capcheck report</p>
         <h1 class="sentence">{kept ?? verdict}</h1>
-        <p class="lead">{kept === undefined ? runsSentence(groups, names, designs.results) : verdict}</p>
+        <p class="lead">
+          {kept === undefined ? runsSentence(groups, names, designs.results) : verdict + fewestRuns(view)}
+        </p>
         <NotTested view={view} />
         <LatestFailures view={view} />
         <div class="toolbar">
@@ -76,6 +78,13 @@ export function indexPage(report: ReportView): string {
       {sections.map(({ content }) => content)}
     </main>,
   );
+}
+
+/** The total of several systems says little about each. */
+function fewestRuns(view: ReportView): string {
+  if (view.names.length < 2) return '';
+  const fewest = Math.min(...view.names.map((name) => view.summaryOf(name).runs));
+  return ` A system had as few as ${countText(fewest)} of them, so rare bugs may remain.`;
 }
 
 /** What a narrowed search has ruled out. */
@@ -99,7 +108,7 @@ function sectionsOf(view: ReportView, designs: ReportView): readonly ListedSecti
   const {
     names,
     groups,
-    measured: { other, recall, boundary, otherPages = [] },
+    measured: { other, recall, boundary, otherPages = [], comparisons = [] },
   } = view;
   const costs = costsOf(view);
   const variants = expectedVariants(view).filter((one) => one.results.length + one.cases.length > 0);
@@ -111,6 +120,11 @@ function sectionsOf(view: ReportView, designs: ReportView): readonly ListedSecti
       id: 'compared',
       title: 'Comparison',
       content: <ComparedSection {...other} />,
+    },
+    comparisons.length > 0 && {
+      id: 'comparisons',
+      title: COMPARISONS_TITLE,
+      content: <ComparisonList pages={comparisons} />,
     },
     hasFailureList(view) && { id: 'failures', title: 'Failures', content: <FailureList view={view} /> },
     variants.length + steps.length > 0 && {

@@ -11,10 +11,11 @@ import { CapMark, OtherCodeMark, ScrollTable, Section, TableHead } from '../docu
 import { Exaggerations, exaggerationsOf } from '../exaggerations.tsx';
 import { documentText } from '../page-html.ts';
 import { correctRow, outsideClaimOf, type ReportView, restrictView, type SystemFacts } from '../report-view.ts';
-import { ChoiceSection } from './choices.tsx';
+import { ChoiceSection, PriceLinks } from './choices.tsx';
 import { expectedOutsideFault, ExpectedTable, expectedVariants } from './expected-table.tsx';
 import { FailureList } from './failures.tsx';
 import { Guarantees } from './guarantees.tsx';
+import { ComparisonList, comparisonsOf } from './other-pages.tsx';
 import { ProfileSection } from './profile.tsx';
 import { ShareText } from './share.tsx';
 
@@ -70,6 +71,7 @@ export function systemPage(report: ReportView, name: string, isLoaded: boolean):
             .
           </p>
         )}
+        <PriceLinks view={view} name={name} />
         {outsideClaim !== undefined && <p class="lead">This design is outside the claim: {outsideClaim}.</p>}
         {row !== undefined && (
           <p class="quiet">
@@ -78,14 +80,15 @@ export function systemPage(report: ReportView, name: string, isLoaded: boolean):
           </p>
         )}
         {!isLoaded && system !== undefined && (
-          <p class="quiet">Run the system again to see its fault model and its CAP choice.</p>
+          <p class="quiet">Run the system again to see its fault model and its limits.</p>
         )}
       </header>
       <ProfileSection summary={view.summaryOf(name)} />
       <Guarantees view={view} />
       <FailureList view={view} />
       {isLoaded && <FaultModelFacts claim={system!.claim} />}
-      {isLoaded && <ChoiceSection view={view} />}
+      <ChoiceSection view={view} isLoaded={isLoaded} />
+      <ComparisonList pages={comparisonsOf(view, name)} />
       {system !== undefined && <Experiments system={system} />}
       <TradeoffTable view={view} />
       <Exaggerations rows={exaggerations} />
@@ -183,7 +186,7 @@ function Experiments({ system }: { readonly system: SystemFacts }): VNode | null
   if (experiments.length === 0) return null;
   return (
     <Section id="experiments" title="Experiments">
-      <ScrollTable caption="Statements about this design. This report has not tested them." class="stacked">
+      <ScrollTable caption="Statements about this design, and the commands that test them" class="stacked">
         <TableHead titles={['statement', 'expected', 'command']} />
         <tbody>
           {experiments.map(({ name, statement, expected = 'confirmed' }) => (

@@ -24,10 +24,22 @@ export function SystemsTable({ view }: { readonly view: ReportView }): VNode {
   const rows = view.names.map((name) => ({ view, name, summary: view.summaryOf(name) }));
   // A failure must not be below a screen of green rows.
   rows.sort((a, b) => Number(isInDoubt(b)) - Number(isInDoubt(a)));
-  const caption =
-    'Runs without injected bugs, within the fault model. What a system claims is checked; what it gives up is measured. Click a cell to see its evidence.';
+  const caption = 'Runs without injected bugs, within the fault model. Click a cell to see its evidence.';
   return (
     <section id="systems">
+      {systems.some(({ original }) => original !== undefined) && (
+        <p>
+          <b>These are small models, not the companies' products.</b> Each model's page lists the settings that it
+          exaggerates. A CAP choice is “stated” if the makers of the real system have published it, and otherwise
+          “inferred” from the design or a case study.
+        </p>
+      )}
+      {hasChoices && (
+        <p>
+          What a system claims is checked: it <b>holds</b> if the runs tested it, and none broke it. What is{' '}
+          <b>given up</b> is the price of the CAP choice, and is measured.
+        </p>
+      )}
       <ScrollTable caption={caption} class="systems stacked">
         <thead>
           <tr>
@@ -48,12 +60,18 @@ export function SystemsTable({ view }: { readonly view: ReportView }): VNode {
         <tbody>
           {rows.map((row) => {
             const { name } = row;
+            const [base, ...settings] = name.split('@');
             const company = view.factsOf(name)?.original?.company;
             return (
               <tr key={name} class={rowClass(row)} data-filter={claimedBy(view.factsOf(name))}>
                 <th scope="row">
-                  <a href={systemPageName(name)}>{name}</a> <small>{company}</small>{' '}
-                  <OtherCodeMark row={correctRow(view, name)} />
+                  <a href={systemPageName(name)}>
+                    {base}
+                    {settings.map((one) => (
+                      <small key={one}>@{one}</small>
+                    ))}
+                  </a>{' '}
+                  <small>{company}</small> <OtherCodeMark row={correctRow(view, name)} />
                 </th>
                 {hasChoices && (
                   <td data-label="CAP choice">
@@ -73,13 +91,6 @@ export function SystemsTable({ view }: { readonly view: ReportView }): VNode {
           })}
         </tbody>
       </ScrollTable>
-      {systems.some(({ original }) => original !== undefined) && (
-        <p class="quiet">
-          These are small models, not the companies' products. Each model's page lists the settings that it exaggerates.
-          A CAP choice is “stated” if the makers of the real system have published it, and otherwise “inferred” from the
-          design or a case study.
-        </p>
-      )}
     </section>
   );
 }
@@ -157,15 +168,24 @@ function ChoiceCell({ view, name, summary: { halves } }: Row): VNode {
 function PropertyCell({ view, name, summary, column }: Row & { readonly column: CapColumn }): VNode {
   const claim = view.factsOf(name)?.claim;
   if (claim === undefined) return <span class="absent">not loaded</span>;
-  const { kept, givenUp, instead, whyAbsent } = summary.cells[column.name];
+  const { kept, givenUp, instead, whyAbsent, isInapplicable } = summary.cells[column.name];
+  const absent = (
+    <>
+      <span class="absent">{isInapplicable ? 'does not apply' : whyAbsent}</span>{' '}
+      {isInapplicable && <small>({whyAbsent})</small>}
+    </>
+  );
   if (instead !== undefined)
     return (
       <>
-        <span class="absent">{whyAbsent}</span> <small>instead, {instead.scope}:</small>{' '}
-        <Evidence name={name} section="guarantees" verdict={instead.standing} />
+        {absent}
+        <div>
+          <span class="absent">instead, {instead.scope}:</span>{' '}
+          <Evidence name={name} section="guarantees" verdict={instead.standing} />
+        </div>
       </>
     );
-  if (kept === undefined && givenUp === undefined) return <span class="absent">{whyAbsent}</span>;
+  if (kept === undefined && givenUp === undefined) return absent;
   const wantsInjected = kept?.standing !== 'violated' && kept?.standing !== 'unknown';
   const checks = claim.guarantees.filter((one) => propertyOf(one)?.name === column.name).map((one) => one.name);
   const example = view.cases.find(({ result: run, signature, status }) => {
@@ -201,9 +221,14 @@ function GivenUp({ view, name, price }: Omit<Row, 'summary'> & { readonly price:
         class="verdict given-up"
         href={shown?.page ?? `${systemPageName(name)}#${isRefusal ? 'choices' : 'tradeoffs'}`}
       >
-        given up{shown && ': see one'}
+        given up
       </a>{' '}
-      {price.observed > 0 && <small>{price.text}</small>}
+      {price.observed > 0 && <small>{price.text}</small>}{' '}
+      {shown && (
+        <a class="example" href={shown.page}>
+          (see an example)
+        </a>
+      )}
     </div>
   );
 }

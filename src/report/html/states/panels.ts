@@ -10,7 +10,7 @@ import { briefValue } from '../sequence/label.ts';
 import { type LocalRead, localReadsOf } from '../sequence/missing-value.ts';
 import { compareNodes, nodesIn, type StepSequence } from '../sequence/step.ts';
 import { LACKING, centreOf, chooseLog, differ, keyColumns, logOf, type StatesAt, plainColumns } from './columns.ts';
-import { outageAt, statesAt } from './states.ts';
+import { cutsOf, outageAt, statesAt } from './states.ts';
 
 const MAX = { panels: 8, panelsWithoutLog: 3, positions: 5, elections: 40, valueLength: 160 };
 /** With more panels than this, those that leave the central position alone are dropped. */
@@ -118,7 +118,7 @@ export function statePanels(view: CaseView, sequence: StepSequence): Panels | un
   );
   const groups = electionsOf(view).filter((group) => group.some(({ process }) => servers.includes(String(process))));
 
-  const frames = moments.map((moment): Frame => {
+  const frameAt = (moment: StatesAt): Frame => {
     const { nanos } = moment;
     const texts = columns.map(([, at]) => at(moment));
     const rows = servers.map((server): ServerRow => {
@@ -139,8 +139,14 @@ export function statePanels(view: CaseView, sequence: StepSequence): Panels | un
       rows,
       election: groups.length === 1 ? groups[0]!.findLast(({ time }) => time <= nanos) : undefined,
     };
-  });
-  const shown = chooseFrames(frames, commits, indices.indexOf(centre));
+  };
+  const rowWhenCut = (server: string, after: number, until: number): ServerRow | undefined => {
+    const cut = cutsOf(sequence).find(
+      ({ node, fromNanos }) => node === server && after < fromNanos && fromNanos <= until,
+    );
+    return cut && frameAt(momentAt(cut.fromNanos)).rows.find((row) => row.server === server);
+  };
+  const shown = chooseFrames(moments.map(frameAt), commits, indices.indexOf(centre));
   return {
     fields: columns.map(([name]) => name),
     log,
@@ -150,7 +156,7 @@ export function statePanels(view: CaseView, sequence: StepSequence): Panels | un
       const next = groups.flat().find(({ time }) => time - frame.nanos === NANOS_PER_MICRO);
       const caption = [
         next && `just before the election of ${next.process}`,
-        captionOf(frame, shown[i - 1], commits, log),
+        captionOf(frame, shown[i - 1], commits, log, rowWhenCut),
       ];
       return { ...frame, caption: caption.filter(Boolean).join(': ') };
     }),
@@ -195,18 +201,25 @@ function chooseFrames(frames: readonly Frame[], commits: readonly Commit[], cent
   return few.filter((frame, i) => isCommit(frame) || i > few.length - MAX.panels);
 }
 
-/** What has happened since the previous panel. */
+/**
+ * What has happened since the previous panel.
+ *
+ * @param rowWhenCut a server as it was when it was cut off between two times, if it was
+ */
 function captionOf(
   { nanos, rows, election }: Frame,
   previous: Frame | undefined,
   commits: readonly Commit[],
   log: string | undefined,
+  rowWhenCut: (server: string, after: number, until: number) => ServerRow | undefined,
 ): string {
-  const verbOf = ({ data }: ServerRow, i: number): string => {
+  const verbOf = ({ server, data }: ServerRow, i: number): string => {
     const before = previous?.rows[i]!.data ?? data;
     if (!differ([before, data])) return '';
-    if (log === undefined) return 'changed';
-    return before.every((entry, at) => entry === undefined || !differ([entry, data[at]])) ? 'gained' : 'lost';
+    const hasGained = before.every((entry, at) => entry === undefined || !differ([entry, data[at]]));
+    const verb = log === undefined ? 'changed' : `${hasGained ? 'gained' : 'lost'} entries`;
+    const cut = rowWhenCut(server, previous!.nanos, nanos);
+    return cut !== undefined && !differ([cut.data, data]) ? `${verb} before the cut` : verb;
   };
   const changes = [
     ...Map.groupBy(
@@ -215,7 +228,7 @@ function captionOf(
     ),
   ].map(([verb, alike]) => {
     const servers = listText(alike.map(({ row }) => row.server));
-    return verb && `${servers} ${verb}${log === undefined ? '' : ' entries'}`;
+    return verb && `${servers} ${verb}`;
   });
   return [
     election !== undefined && election !== previous?.election && `${election.process} leads`,

@@ -10,6 +10,11 @@ export function statesAt({ states = [] }: StepSequence, nanos: number): Readonly
   return servers;
 }
 
+/** The periods in which a server is cut off. */
+export function cutsOf({ outages }: StepSequence): StepSequence['outages'] {
+  return outages.filter(({ state }) => state === 'cut off');
+}
+
 /** Such as `down`; undefined if the server is running and connected. */
 export function outageAt({ outages }: StepSequence, server: string, nanos: number): string | undefined {
   const own = outages.filter(

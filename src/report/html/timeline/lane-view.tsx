@@ -191,7 +191,7 @@ const SAMPLES: readonly (Pick<MarkProps, 'outcome' | 'hasRing'> & { readonly mea
   { outcome: 'fail', hasRing: false, meaning: 'fail: no effect' },
   { outcome: 'info', hasRing: false, meaning: 'info: may still take effect' },
   { outcome: undefined, hasRing: false, meaning: 'observation' },
-  { outcome: 'ok', hasRing: true, meaning: 'part of the violation' },
+  { outcome: 'ok', hasRing: true, meaning: 'cited on this page' },
 ];
 
 /** Legend of the marks in a timeline. */

@@ -1,4 +1,4 @@
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { finish } from '../../../../src/actions/run/finish.ts';
@@ -10,7 +10,8 @@ import { MemoryResults } from '../../../../src/search/campaign/memory-results.ts
 import { readCaseFile } from '../../../../src/search/cases/case-file.ts';
 import { systemNamed } from '../../../helpers/bundled.ts';
 import { gossipStore, quorumStore } from '../../../helpers/cap-designs.ts';
-import { between, rowsOf } from '../../../helpers/report/html.ts';
+import { deadLinksIn } from '../../../helpers/report/dead-links.ts';
+import { between, everyMatch, rowsOf, textOf } from '../../../helpers/report/html.ts';
 import { runCliHere } from '../../../helpers/run-cli-here.ts';
 import { temporaryFolder } from '../../../helpers/temporary-folder.ts';
 
@@ -38,7 +39,7 @@ test.each([
   const out = temporaryFolder();
   const row = await report(system, out, true);
   expect(row.code).toBe(0);
-  expect(row[cell]).toMatch(/^given up: see one /);
+  expect(row[cell]).toMatch(/^given up .*\(see an example\)$/);
   expect(row.others).not.toContain('');
   expect(row.index).toContain('No guarantee was violated in 5 runs');
 
@@ -47,7 +48,12 @@ test.each([
   expect(plan.faults.map(({ kind }) => kind)).toEqual(['partition']);
   expect(plan.operations.length).toBeLessThanOrEqual(3);
   const page = /href="([^"]*)">given up/.exec(row.index)![1]!;
-  expect(readFileSync(join(out, page), 'utf8')).toContain(`Allowed as the price of ${cap}`);
+  const html = readFileSync(join(out, page), 'utf8');
+  expect(textOf(between(html, '<header', '</header>'))).toMatch(
+    new RegExp(`the price of ${cap} design chooses .*, and pays .* This is not a bug`),
+  );
+  expect(textOf(html)).not.toMatch(/violat/);
+  expect(deadLinksIn(out)).toEqual([]);
 });
 
 test.each([
@@ -97,8 +103,31 @@ test('replaying or shrinking a price exits with 0, and no command makes it a fai
   expect((await runCliHere('report', out)).code).toBe(0);
   const index = readFileSync(join(out, 'index.html'), 'utf8');
   expect(index).toContain('No guarantee was violated in 3 runs');
-  expect(index).toContain('given up: see one');
+  expect(index).toContain('(see an example)');
   expect(rowsOf(between(index, '<tbody', '</tbody>'))).toHaveLength(1);
+});
+
+test('the pages of a folder link to each other after runs of other systems, a comparison and an experiment', async () => {
+  const out = temporaryFolder();
+  const run = (line: string) => runCliHere('run', ...line.split(' '), '--workers', '1', '--out', out);
+  const read = (page: string): string => readFileSync(join(out, page), 'utf8');
+  await run('dynamo --faults long-partition --seeds 1..2');
+  await run('dynamo --set readQuorum=1,2 --faults none --ops 20 --seeds 1..2');
+  await run('spanner --experiment commit-wait --seeds 1..1');
+  for (const [system, page] of [
+    ['dynamo', 'designs-dynamo-readquorum.html'],
+    ['spanner', 'experiment-spanner-commit-wait.html'],
+  ] as const) {
+    expect(between(read('index.html'), 'id="comparisons"', '</section>')).toContain(`href="${page}"`);
+    expect(between(read(page), '<header', '</header>')).toContain('href="index.html"');
+    const [own] = everyMatch(read(page), new RegExp(`href="(system-${system}[^"]*)"`, 'g'));
+    expect(read(own!)).toContain(`href="${page}"`);
+  }
+  // A page is written from the stored outline if its system is not among those that ran.
+  rmSync(join(out, 'system-dynamo.html'));
+  await run('synod --faults none --ops 5 --seeds 1..1');
+  expect(read('system-dynamo.html')).toContain('Run the system again');
+  expect(deadLinksIn(out)).toEqual([]);
 });
 
 test('a price is not something to search for', async () => {

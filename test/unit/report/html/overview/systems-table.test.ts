@@ -61,7 +61,7 @@ test.each([
 
 test('a claim can say why a property does not apply', () => {
   const claim = { ...SYSTEM.claim, doesNotApply: { 'exactly-once-charging': 'no payments' } };
-  expect(rowsOf(tableOf([{ ...SYSTEM, claim }], [sampleResult()], []))[1]?.[5]).toBe('no payments');
+  expect(rowsOf(tableOf([{ ...SYSTEM, claim }], [sampleResult()], []))[1]?.[5]).toBe('does not apply (no payments)');
 });
 
 test('nothing holds in an incomplete report, or for variants alone', () => {

@@ -376,7 +376,7 @@ describe('the page of a price', () => {
     // The earlier request, its folded messages and its answer.
     expect(fault).toBeGreaterThan(0);
     expect(fault).toBeLessThanOrEqual(3);
-    expect(steps.slice(fault).join('\n')).toMatch(/(new-producer-id|acquire-lock).*lost\)/);
+    expect(steps.slice(fault).join('\n')).toMatch(/(new-producer-id|read-item).*lost\)/);
   });
 
   test('marks servers as cut off only if others have a majority', () => {
