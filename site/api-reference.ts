@@ -27,6 +27,9 @@ export async function writeApiReference(out: string): Promise<void> {
     groupOrder: ['Functions', 'Classes', 'Variables', '*'],
     hideBreadcrumbs: true,
     hidePageHeader: true,
+    // Names such as `host.timer` and `HostTimer` have the same slug, which TypeDoc and VitePress number differently.
+    useHTMLAnchors: true,
+    anchorPrefix: 'api-',
     sanitizeComments: true,
     parametersFormat: 'table',
     propertiesFormat: 'table',

@@ -1,4 +1,4 @@
-// Builds the documentation site in site/dist: `npm run site`. A dead link fails the build.
+// Builds the documentation site in site/dist: `npm run site`. A dead link or anchor fails the build.
 // `npm --prefix site run preview` serves the result.
 import { appendFileSync, cpSync, rmSync } from 'node:fs';
 import { join } from 'node:path';

@@ -15,15 +15,20 @@ const span = (name: string, ...children: Node[]): Node => ({
   children,
 });
 
-/** In a `console` block with prompts, the copy button takes only the commands. */
-export const copyOnlyCommands: Transformer = {
+/** A row of a table has a gap between its columns. */
+const TABLE_ROW = /\S {2,}\S/;
+
+/** In a `console` block, the copy button takes only the commands, if there are prompts, and tables don't wrap. */
+export const consoleBlocks: Transformer = {
   code(node) {
+    if (this.options.lang !== 'console') return;
     const lines = this.source.split('\n');
-    if (this.options.lang !== 'console' || !lines.some((line) => line.startsWith(PROMPT))) return;
+    const hasPrompts = lines.some((line) => line.startsWith(PROMPT));
     let isContinued = false;
     node.children = lines.flatMap((line) => {
       const prompt = line.startsWith(PROMPT) ? PROMPT : '';
-      if (prompt === '' && !isContinued) return span(NOT_COPIED, text(`${line}\n`));
+      if (prompt === '' && !isContinued)
+        return span(`${hasPrompts ? NOT_COPIED : ''} ${TABLE_ROW.test(line) ? 'table-row' : ''}`, text(`${line}\n`));
       isContinued = line.endsWith('\\');
       return [span(NOT_COPIED, text(prompt)), span('command', text(`${line.slice(prompt.length)}\n`))];
     });

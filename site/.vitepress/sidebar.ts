@@ -7,7 +7,16 @@ const SIDEBARS = [
     {
       folder: 'tutorials',
       text: 'Tutorials',
-      first: ['getting-started', 'atomicity', 'services', 'any-language', 'live-runs', 'check-a-history'],
+      first: [
+        'getting-started',
+        'cap-costs',
+        'atomicity',
+        'services',
+        'replicated-service',
+        'any-language',
+        'live-runs',
+        'check-a-history',
+      ],
     },
     {
       folder: 'how-to',
