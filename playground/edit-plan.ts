@@ -43,7 +43,7 @@ export function planOf(systems: readonly System[], request: RunRequest): EditedP
   if (designOf(source).system !== designOf(system).system)
     throw new UsageError(`${system.name} cannot run with the faults of ${source.name}.`);
   const unedited = simulate(source, drawPlan(source, { ...requestOf(request), variant }));
-  const { priorities, ...plan } = unedited.plan;
+  const { priorities, ...plan } = { ...unedited.plan, faults: faultsThatStruck(unedited) };
   // Priorities delay messages, but have no row of their own. They go with the last fault.
   const isCleared = request.removed.length > 0 && plan.faults.every(({ id }) => request.removed.includes(id));
   const cued = new Map(plan.operations.map((operation) => [operation.id, operation]));
@@ -64,6 +64,12 @@ export function planOf(systems: readonly System[], request: RunRequest): EditedP
   return { plan: settled, unedited, notes: describeChanges(edited.faults, settled.faults) };
 }
 
+/** The faults of a run, without those whose ending event came before they could begin. */
+export function faultsThatStruck({ plan, history }: Run): readonly Fault[] {
+  const struck = new Set(observedFaultsIn(history).map(({ fault }) => fault));
+  return plan.faults.filter((fault) => eventsOf(fault).length === 0 || struck.has(fault.id));
+}
+
 /**
  * An ambush ties faults and operations to events, such as the third election. An edit can prevent an event, and a plan
  * that waits in vain tests nothing. So whatever misses its event gets the time that it had in the unedited run.
@@ -77,11 +83,11 @@ function withoutMissedEvents(system: System, plan: Plan, unedited: Run): Plan {
 
   const faults = plan.faults.flatMap((fault): Fault | [] => {
     if (!eventsOf(fault).some(isMissed)) return fault;
+    // A fault that is aimed at a message means nothing without it.
+    if (messageOf(fault) !== undefined) return [];
     const { when: _, until: __, ...timed } = fault;
-    const interval = observed.get(fault.id);
-    // A fault that never struck has no time, and one that is aimed at a message means nothing without it.
-    if (interval === undefined || messageOf(fault) !== undefined) return [];
-    return { ...timed, atMicros: interval.atMicros, durationMicros: interval.durationMicros };
+    const { atMicros, durationMicros } = observed.get(fault.id)!;
+    return { ...timed, atMicros, durationMicros };
   });
   const operations = plan.operations.map((operation) =>
     isMissed(operation.when)
@@ -94,7 +100,7 @@ function withoutMissedEvents(system: System, plan: Plan, unedited: Run): Plan {
 
 function describeChanges(wanted: readonly Fault[], settled: readonly Fault[]): readonly string[] {
   const timed = settled.filter((fault) => !wanted.includes(fault)).length;
-  const dropped = wanted.filter((fault) => messageOf(fault) !== undefined && !settled.includes(fault)).length;
+  const dropped = wanted.length - settled.length;
   const changes = [
     ...(timed === 0 ? [] : [`uses the original time for ${countOf(timed, 'fault')}`]),
     ...(dropped === 0 ? [] : [`leaves out ${countOf(dropped, 'fault')} aimed at a message that is no longer sent`]),

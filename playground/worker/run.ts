@@ -20,7 +20,7 @@ import { notesOf } from '../../src/report/reporters/text/scorecard.ts';
 import { simulatePlan } from '../../src/search/plans/run-plan.ts';
 import { withSkippedFaults } from '../../src/search/plans/skipped-faults.ts';
 import { NANOS_PER_MICRO } from '../../src/support/units.ts';
-import { planOf } from '../edit-plan.ts';
+import { faultsThatStruck, planOf } from '../edit-plan.ts';
 import { isEdited, type RunRequest } from '../link.ts';
 import type { FaultRow, JobProgress, Outcome } from '../messages.ts';
 import { htmlOf } from './page.ts';
@@ -90,9 +90,10 @@ export async function searchSeeds(systems: readonly System[], first: RunRequest,
 }
 
 /** The faults of a run in the order of time. Only the history knows when a fault that waits for events took place. */
-function rowsOf({ plan, history }: Run): readonly FaultRow[] {
+function rowsOf(run: Run): readonly FaultRow[] {
+  const { plan, history } = run;
   const intervals = new Map(faultIntervals(history).map((interval) => [interval.id, interval]));
-  const rows = plan.faults.map((fault): FaultRow => {
+  const rows = faultsThatStruck(run).map((fault): FaultRow => {
     const { id, kind, atMicros, durationMicros } = fault;
     const row = { id, kind, group: faultGroupOf(kind), where: whereOf(fault, plan.topology.servers.length) };
     const interval = eventsOf(fault).length > 0 ? intervals.get(id) : undefined;

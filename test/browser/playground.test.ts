@@ -184,13 +184,14 @@ describe.skipIf(!HAS_CHROMIUM)(`the playground without the site (skipped where t
     expect(await page.frameLocator('iframe').locator('.reproduce code').first().innerText()).toContain([...names][2]);
   });
 
-  test('groups the faults of an ambush by kind, and removes one, a kind or all', async () => {
-    await open('#system=dynamo&faults=ambush&seed=1&ops=20');
+  test('groups the faults of an ambush by kind, and removes one of them or a whole kind', async () => {
+    await open('#system=kafka&faults=everything&seed=1&ops=40');
     const { faults } = await shownPlan();
-    const kinds = Map.groupBy(faults, ({ kind }) => kind);
-    expect(await page.locator('.faults li').count()).toBe(kinds.size);
-    const [kind, members] = [...kinds].find(([, all]) => all.length > 1)!;
-    const ids = members.map(({ id }) => String(id));
+    expect(faults.length).toBeGreaterThan(50);
+    const kinds = await page.locator('.faults li button').allTextContents();
+    expect(kinds.toSorted()).toEqual([...new Set(faults.map((fault) => fault.kind))].sort());
+    const kind = 'copied-message';
+    const ids = faults.filter((fault) => fault.kind === kind).map(({ id }) => String(id));
     await press(kind);
     expect(await page.locator('.kind li').count()).toBe(ids.length);
     await page.locator('.kind li input').last().uncheck();

@@ -28,11 +28,9 @@ describeSite('accessibility', (open) => {
     });
 
     test('the playground, with an edited run and with an error in a history', async () => {
-      const page = await open(
-        '/playground.html#system=dynamo&faults=split-brain&ops=20&remove=1000&partition=n1@500-900',
-        options,
-      );
+      const page = await open('/playground.html#system=dynamo&faults=ambush&ops=20&partition=n1@500-900', options);
       await page.locator('.summary').waitFor();
+      await page.locator('.kind button').first().click();
       await expectAccessible(page);
       await page.getByRole('button', { name: 'Check a history' }).click();
       await page.getByText('Write skew:').click();

@@ -1,11 +1,10 @@
 import { systems } from 'capcheck/systems';
 import { describe, expect, test } from 'vitest';
-import { planOf } from '../../../playground/edit-plan.ts';
+import { faultsThatStruck, planOf } from '../../../playground/edit-plan.ts';
 import { formatExperimentLink, formatLink, parseExperimentLink, parseLink } from '../../../playground/link.ts';
 import type { Plan } from '../../../src/definition/plan.ts';
 import { parseDesign } from '../../../src/definition/systems/designs.ts';
 import { systemNamed } from '../../../src/definition/systems/look-up.ts';
-import { observedFaultsIn } from '../../../src/history/observed-faults.ts';
 import { messageOf } from '../../../src/nemesis/faults/catalogue.ts';
 import { drawPlan } from '../../../src/search/plans/draw-plan.ts';
 import { simulate } from '../../../src/search/plans/run-plan.ts';
@@ -58,9 +57,7 @@ describe('a link of the playground', () => {
   ])('an edited ambush meets %s with the same faults, and waits for no event in vain', (_, edited, original) => {
     const common = 'faults=ambush&seed=1&ops=40';
     const runOf = (plan: Plan) => simulate(systemNamed(systems, plan.system), plan);
-    const unedited = runOf(planIn(`#${original}&${common}`));
-    const struck = observedFaultsIn(unedited.history).map(({ fault }) => fault);
-    const lasting = unedited.plan.faults.filter((fault) => struck.includes(fault.id) && !messageOf(fault));
+    const lasting = faultsThatStruck(runOf(planIn(`#${original}&${common}`))).filter((fault) => !messageOf(fault));
     const [first, ...others] = lasting.map(({ id }) => id);
     const plan = planIn(`#${edited}&${common}&remove=${first}&partition=primaries@500-3000`);
     expect(others.length).toBeGreaterThan(1);
