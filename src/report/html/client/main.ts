@@ -55,10 +55,9 @@ function followLinks(state: PageState): void {
     state.pinAndShow(Number(index));
     // The browser is about to scroll to the link's target, which is for readers without JavaScript.
     requestAnimationFrame(() => {
-      const section = elementById('timeline');
-      section.scrollIntoView();
+      elementById('timeline').scrollIntoView();
       // The keys work only where the focus is.
-      section.querySelector<HTMLElement>('.timeline')?.focus({ preventScroll: true });
+      elementById('timeline-place').querySelector<HTMLElement>('.timeline')!.focus({ preventScroll: true });
     });
   };
   addEventListener('hashchange', follow);
