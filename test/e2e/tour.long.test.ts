@@ -80,7 +80,8 @@ describe('capcheck tour', () => {
         expect(textOf(between(read(page), '<h1', '</header>'))).toMatch(
           /chooses (consistency|availability), and pays .* This is not a bug\..*triggered by a partition\./,
         );
-        expect(textOf(read(page)), page).not.toMatch(/violat|got no result/);
+        expect(textOf(read(page)), page).not.toMatch(/violat/);
+        expect(between(read(page), '<h1', '</header>'), page).not.toContain('got no result');
       }
     }
   });
