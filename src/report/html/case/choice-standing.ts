@@ -7,7 +7,7 @@ import type { RunResult } from '../../../search/plans/run-result.ts';
 import type { CaseView } from './case-view.ts';
 
 /** What a page says about the price that its run shows. */
-export interface PriceWording {
+interface PriceWording {
   /** Such as `the price of AP`. */
   readonly title: string;
   /** What the system chose, and what it pays. */
