@@ -31,6 +31,8 @@ export interface TracedMessage {
   readonly operation: number;
   /** Set if `operation` is a guess, based on what was in progress on the sender at the time. */
   readonly isGuessed?: true;
+  /** For an HTTP request: its headers, except credentials and those that only concern the transport. */
+  readonly headers?: Readonly<Record<string, string>> | undefined;
   /** The requests whose last bytes are in this message, if the protocol is known. */
   readonly calls?: readonly TracedCall[];
   /** Number of copies that the network made; 0 for a message that was lost at once. */
@@ -94,18 +96,29 @@ export interface TracedWrite {
   readonly records: readonly unknown[];
   /** For a replacement: the records that the log had before. */
   readonly replaced?: readonly unknown[];
+  /** Set if it was a power loss that left `records` of `replaced`. */
+  readonly isPowerLoss?: true;
   /** See `TracedMessage.operation`. */
   readonly operation: number;
   /** See `TracedMessage.trigger`. */
   readonly trigger: number | undefined;
 }
 
+/** The links that a fault has cut, each in one direction. */
+export interface TracedCut {
+  readonly links: readonly (readonly [from: string, to: string])[];
+  readonly fromMicros: number;
+  /** Absent if they stayed cut. */
+  toMicros?: number;
+}
+
 /** The trace of a finished run. Plain data. */
 export interface TracedRun {
   readonly messages: readonly TracedMessage[];
   readonly annotations: readonly TracedAnnotation[];
-  /** What the nodes of a model wrote. Pages don't embed it, nor `triggers`. */
+  /** What the nodes of a model wrote. Pages don't embed it, nor `cuts` and `triggers`. */
   readonly writes?: readonly TracedWrite[];
+  readonly cuts?: readonly TracedCut[] | undefined;
   /** The trigger of each entry of the history, by its index. */
   readonly triggers?: Readonly<Record<number, number | undefined>>;
 }
@@ -125,6 +138,7 @@ const NOBODY = -1;
 export class Trace {
   readonly messages: TracedMessage[] = [];
   readonly annotations: TracedAnnotation[] = [];
+  readonly cuts: TracedCut[] = [];
   readonly #writes: TracedWrite[] = [];
   readonly #triggers: Record<number, number | undefined> = {};
   readonly #added = new WeakSet<QueuedEvent>();
@@ -253,7 +267,8 @@ export class Trace {
   }
 
   result(): TracedRun {
-    return { messages: this.messages, annotations: this.annotations, writes: this.#writes, triggers: this.#triggers };
+    const { messages, annotations, cuts } = this;
+    return { messages, annotations, cuts, writes: this.#writes, triggers: this.#triggers };
   }
 
   annotate(micros: number, node: string, name: string, clockOffsetMicros: number, value: object): void {

@@ -3,6 +3,7 @@ import type { Link } from '../../simulation/network.ts';
 import type { Node } from '../../simulation/node.ts';
 import type { Simulation } from '../../simulation/simulation.ts';
 import type { Topology } from '../../simulation/topology.ts';
+import type { TracedCut } from '../../simulation/trace.ts';
 import type { Random } from '../../workloads/random.ts';
 import { type FaultDefinition, needsEvent, type RecordedFault } from '../fault-definition.ts';
 import { CLIENTS, type Grudge, type PartitionShape } from '../partition-shapes.ts';
@@ -218,9 +219,14 @@ export function cutLinks(simulation: Simulation, grudge: Grudge): () => void {
   return cutEach(simulation, cuts);
 }
 
-function cutEach({ kernel: { network } }: Simulation, links: readonly Link[]): () => void {
-  for (const [from, to] of links) network.beginCut(from, to);
-  return () => links.forEach(([from, to]) => network.endCut(from, to));
+function cutEach({ kernel }: Simulation, links: readonly Link[]): () => void {
+  const cut: TracedCut = { links, fromMicros: kernel.nowMicros };
+  kernel.trace?.cuts.push(cut);
+  for (const [from, to] of links) kernel.network.beginCut(from, to);
+  return () => {
+    cut.toMicros = kernel.nowMicros;
+    for (const [from, to] of links) kernel.network.endCut(from, to);
+  };
 }
 
 function resolveGrudge(simulation: Simulation, shape: PartitionShape, planned: Grudge): Grudge {

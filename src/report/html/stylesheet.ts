@@ -350,6 +350,13 @@ const SEQUENCE = `
 .sequence .heads text { font-size: 13px; font-weight: 700; }
 .sequence .lifeline { stroke: var(--strong-rule); }
 .sequence .outage { stroke: var(--process); stroke-width: 7; stroke-dasharray: 2 3; }
+.sequence .wall { fill: var(--process); }
+.sequence .wall rect { fill-opacity: .07; }
+.sequence .bricks { stroke: var(--process); stroke-width: 8; stroke-opacity: .5; }
+.sequence .partial .bricks { stroke-dasharray: 12 10; }
+.sequence .missed { fill: var(--ground); stroke: var(--hue); }
+.sequence .side path { fill: none; stroke: var(--process); }
+.sequence .heads .side text { fill: var(--process); font-size: 11px; font-weight: 400; }
 .sequence .waiting { stroke: var(--hue); stroke-width: 6; stroke-opacity: .4; }
 .sequence .row * { scroll-margin: 2rem 0 min(45vh, 19rem); }
 .sequence.wide .row * { scroll-margin-bottom: 8rem; }

@@ -13,6 +13,11 @@ const MAX_CHARACTERS = 300;
 /** The first bytes of a binary message usually say what kind it is. */
 const SHOWN_BYTES = 2;
 
+/** Headers that may hold credentials stay out of the trace, whatever their values look like. */
+const PRIVATE_HEADER = /auth|cookie|token|secret|passw|credential|signature|session|jwt|(?<!idempotency-)key/;
+/** Headers that say nothing about what a request means, and differ from one attempt to the next. */
+const TRANSPORT_HEADER = /^:|^(?:host|date|connection|content-length|grpc-timeout)$|trace|span|b3|telemetry/;
+
 const CONTROL_SEGMENTS = { syn: 'connect', 'syn-ack': 'accept', fin: 'close' } as const;
 
 /** A request that is never answered, for example after a crash, counts as open for this long. */
@@ -89,7 +94,10 @@ export function describeTraffic(
         requests.set(request, message.id);
       }
       if (stream === 0) return { ...message, kind: 'keep-alive', text };
-      if (!isFromServer) return { ...message, kind: 'request', text, ...(request && { calls: [request] }) };
+      if (!isFromServer) {
+        const own = parts.filter((part) => part.request === request);
+        return { ...message, kind: 'request', text, ...(request && { calls: [request], headers: headersOf(own) }) };
+      }
       const call = streams.get(keyOf(stream));
       return { ...message, kind: 'response', text, replyTo: requests.get(call), answers: call ? [call] : [] };
     });
@@ -154,7 +162,7 @@ export function describeTraffic(
       kind: isFromServer ? 'response' : 'request',
       text: remark ? `${text} ${remark}`.trim() : text || `(${data.length} bytes)`,
       ...(name !== undefined && !isNameHidden && { name }),
-      ...(calls.length > 0 && { calls }),
+      ...(calls.length > 0 && { calls, headers: headersOf(parts) }),
       ...(isFromServer && { replyTo: requests.get(waiting[0]) }),
       ...(isFromServer && { answers: waiting.filter((call, i) => i === 0 || answered.has(call)) }),
     };
@@ -200,6 +208,13 @@ function linesOfStreams(parts: readonly ClientPart[]): readonly StreamLine[] {
       else lines.push({ ...line, request: i === 0 ? request : undefined });
     }
   return lines.length > 0 ? lines : [{ stream: 0, text: [...others].join(', ') || 'part of a call' }];
+}
+
+function headersOf(parts: readonly ClientPart[]): TracedMessage['headers'] {
+  const shown = parts
+    .flatMap(({ headers = [] }) => [...headers])
+    .filter(([name]) => !PRIVATE_HEADER.test(name) && !TRANSPORT_HEADER.test(name));
+  return shown.length === 0 ? undefined : Object.fromEntries(shown);
 }
 
 type FrameDescription = Pick<TracedMessage, 'kind' | 'name'> & { readonly text: string };

@@ -55,7 +55,7 @@ export class PreparedTest {
       sentMicros >= 0 && ![from, to].includes(SETUP_HOST);
     return {
       ...run,
-      trace: trace && { messages: traffic!.filter(isShown), annotations: trace.annotations },
+      trace: trace && { messages: traffic!.filter(isShown), annotations: trace.annotations, cuts: trace.cuts },
       ...(unrecorded && { unrecorded: { ...unrecorded, traffic: traffic?.filter((one) => !isShown(one)) } }),
     };
   }

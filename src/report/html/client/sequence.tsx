@@ -124,7 +124,8 @@ function Details({ sequence, row: { steps }, onClose }: DetailsProps): VNode {
 }
 
 function StepDetails({ sequence, step }: { readonly sequence: StepSequence; readonly step: RunStep }): VNode {
-  const { nanos, sentNanos, text, json, wholeText, source, fate, notes = [] } = step;
+  const { nanos, sentNanos, text, json, wholeText, source, fate, headers = {}, notes = [] } = step;
+  const headerLines = Object.entries(headers).map(([name, value]) => `${name}: ${value}`);
   const content = json === undefined ? '' : valueText(JSON.parse(json), notationOf(sequence));
   const when = sequence.isTimed ? `${millisText(nanos)} ms` : momentText(sequence, nanos);
   const sent =
@@ -134,7 +135,7 @@ function StepDetails({ sequence, step }: { readonly sequence: StepSequence; read
       <b>{printable(nodesIn(step).join(' → '))}</b> <span class="quiet">{sent + when}</span>{' '}
       {source !== undefined && <code class="place">{printable(source)}</code>}
       <br />
-      <code>{textOf(wholeText ?? `${text} ${content}`)}</code> {textOf(notes.join(' '))}
+      <code>{textOf([wholeText ?? `${text} ${content}`, ...headerLines].join(' · '))}</code> {textOf(notes.join(' '))}
     </p>
   );
 }

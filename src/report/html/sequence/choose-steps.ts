@@ -1,7 +1,10 @@
 import { REFUSAL_PRICE } from '../../../checkers/core/claims/prices.ts';
+import { hasEffect } from '../../../history/fault-effects.ts';
+import type { FaultInterval } from '../../../history/fault-intervals.ts';
 import type { Invocation } from '../../../history/history.ts';
 import type { Operation } from '../../../history/operation.generated.ts';
 import { clipped } from '../../../history/text/plain-text.ts';
+import { NANOS_PER_MICRO } from '../../../support/units.ts';
 import type { CaseView } from '../case/case-view.ts';
 import { violationEnd } from '../case/relevant.ts';
 import { electionsOf, electionSteps, faultStep, observationSteps, operationSteps } from './history-steps.ts';
@@ -9,7 +12,7 @@ import { outagesOf, shownFaults, shownObservations, shownOperations } from './hi
 import { wayOf } from './missing-value.ts';
 import { causeOf, mainOperations, violationNames, rankSteps } from './rank-steps.ts';
 import { diagramRows } from './rows.ts';
-import { nodesIn, type StepSequence, type RunStep } from './step.ts';
+import { type Cut, nodesIn, type StepSequence, type RunStep } from './step.ts';
 import { type TracedStep, tracedSteps } from './traced-steps.ts';
 
 /** The diagram takes messages and writes until it has this many rows, and at least `MIN_GROUPS` of them. */
@@ -47,21 +50,22 @@ export function chooseSteps(
   const traced = [...new Set([...recorded, ...way.steps])];
   const disturbed = traced.flatMap(({ step, message }) => (step.fate === undefined ? [] : (message!.label ?? [])));
   const needed = new Set(findNeeded([...new Set(disturbed)]));
+  const [faults, groups] = [shownFaults(view), electionsOf(view)];
   const shared = {
     messages: traced.filter(({ step }) => step.type === 'message').length,
     clients,
     where: way.where,
     outages: outagesOf(view),
+    cuts: cutsUntil(view, faults, endNanos),
     names: violationNames(view),
     stamps: stampsOfVariant(view),
     units: view.isSimulated ? view.wording.notation.units : undefined,
     isTimed: view.isTimed,
   };
-  const [faults, groups] = [shownFaults(view), electionsOf(view)];
 
   const releases = new Set(traced.filter(({ isReleased }) => isReleased).map(({ step }) => step.nanos));
-  const orderOf = ({ type, fate, nanos }: RunStep): number =>
-    type === 'fault' && releases.has(nanos) ? -1 : ORDER.indexOf(fate === 'lost' ? fate : type);
+  const orderOf = ({ type, fate, nanos, isPowerLoss }: RunStep): number =>
+    type === 'fault' && releases.has(nanos) ? -1 : ORDER.indexOf(fate === 'lost' || isPowerLoss ? 'lost' : type);
 
   /** Adds the faults and elections that concern the nodes of some steps. */
   const sequenceWith = (steps: readonly RunStep[]): StepSequence => {
@@ -103,6 +107,7 @@ export function chooseSteps(
       const isNeeded = one.step.fate !== undefined && needed.has(one.message!.label ?? NaN);
       return {
         ...withinLimit(one.step),
+        headers: role === 'chosen' ? ownHeaders(one, chosen) : undefined,
         role,
         isCarrier: carriers.has(one),
         ...(isNeeded && { notes: ['The run passes if the fault spares this message.'] }),
@@ -136,6 +141,31 @@ export function chooseSteps(
       chosen,
     ),
   );
+}
+
+function cutsUntil(view: CaseView, shown: readonly FaultInterval[], endNanos: number): readonly Cut[] {
+  return (view.trace?.cuts ?? []).flatMap(({ links, fromMicros, toMicros }) => {
+    const fromNanos = fromMicros * NANOS_PER_MICRO;
+    if (fromNanos > endNanos || links.length === 0) return [];
+    const toNanos = toMicros === undefined ? view.endNanos + 1 : toMicros * NANOS_PER_MICRO;
+    const isCause = (fault: FaultInterval): boolean =>
+      fault.fromNanos === fromNanos && hasEffect(fault, 'cut', 'cut-servers');
+    const causes = view.faults.filter(isCause);
+    const fault = causes.find(({ stop }) => (stop?.time ?? toNanos) === toNanos) ?? causes[0];
+    const bySender = [...Map.groupBy(links, ([from]) => from)];
+    const blocked = Object.fromEntries(bySender.map(([from, own]) => [from, own.map(([, to]) => to)]));
+    return { fault: fault?.number, isShown: fault !== undefined && shown.includes(fault), fromNanos, toNanos, blocked };
+  });
+}
+
+/** The headers that tell a request from the chosen ones of its kind. A page embeds no others. */
+function ownHeaders({ message, kind }: TracedStep, chosen: ReadonlySet<TracedStep>): RunStep['headers'] {
+  if (message?.headers === undefined) return undefined;
+  const alike = [...chosen].filter((other) => other.kind === kind && other.step.node === message.to);
+  const own = Object.entries(message.headers).filter(([name, value]) =>
+    alike.some((other) => other.message?.headers?.[name] !== value),
+  );
+  return Object.fromEntries(own);
 }
 
 /** The declared timestamps that the changed code reads, as it does to let the last writer win. */

@@ -2,20 +2,28 @@
 import type { VNode } from 'preact';
 import { listText } from '../../../history/text/plain-text.ts';
 import { momentText } from '../case/case-view.ts';
-import { type DiagramRow, rowSentence } from './rows.ts';
-import { compareNodes, nodesIn, type StepSequence, type RunStep } from './step.ts';
+import { type Lanes, lanesOf, type Wall } from './lanes.ts';
+import { type DiagramRow, drawnSteps, rowSentence } from './rows.ts';
+import { nodesIn, type StepSequence, type RunStep } from './step.ts';
+import { type Columns, edgesOf, hitOf, SideNames, SIDES_HEIGHT, WallView } from './walls.tsx';
 
 /** In pixels. The width of a character is an estimate, since the font is the reader's. */
-const SIZE = { width: 1170, gutter: 70, margin: 60, narrowMargin: 8, character: 6.7, line: 15, arrow: 24, head: 22 };
-const SPACING = { min: 84, narrowMin: 44, max: 240 };
-/** Below this width, lifelines move closer together, and labels wrap. */
+const SIZE = { width: 1170, character: 6.7, line: 15, arrow: 24, head: 22, maxSpacing: 240 };
+/** Below this width, lifelines move closer together, their names take turns in two lines, and labels wrap. */
 const NARROW = 700;
+const LAYOUTS = {
+  wide: { gutter: 70, margin: 60, minSpacing: 84, nameLines: 1 },
+  narrow: { gutter: 50, margin: 16, minSpacing: 22, nameLines: 2 },
+};
 const NOTE = { characters: 90, minCharacters: 20, lines: 3, narrowLines: 7 };
 const COLOURS = 6;
 
-interface Frame {
+interface Frame extends Columns {
   readonly width: number;
-  xOf(node: string): number;
+  /** The room for times, on the left. */
+  readonly gutter: number;
+  readonly nameLines: number;
+  readonly walls: readonly Wall[];
   colourOf(operation: number): string;
 }
 
@@ -38,9 +46,11 @@ export function Diagram({
   /** The available width, in pixels. */
   readonly room?: number;
 }): VNode {
-  const drawn = rows.filter(({ isFold }) => isFold !== true).flatMap(({ steps }) => steps);
-  const nodes = lifelinesOf(drawn, sequence.clients);
-  const frame = frameOf(nodes, drawn, Math.min(room, SIZE.width));
+  const drawn = drawnSteps(rows);
+  const lanes = lanesOf(sequence, drawn);
+  const { nodes, sides } = lanes;
+  const namesTop = sides.length === 0 ? 0 : SIDES_HEIGHT;
+  const frame = frameOf(lanes, drawn, Math.min(room, SIZE.width));
   const placed = place(rows, frame);
   const height = (placed.at(-1)?.top ?? 0) + (placed.at(-1)?.height ?? 0) + 4;
   const middleOf = (one: Placed): number => one.top + (one.isArrow ? arrowY(one) : one.height / 2);
@@ -50,9 +60,15 @@ export function Diagram({
   const times = rows.map(({ steps, isFold }) => (isFold === true ? '' : momentText(sequence, steps[0].nanos)));
   return (
     <>
-      <svg class="heads" width={frame.width} height={SIZE.head} aria-hidden="true">
-        {nodes.map((node) => (
-          <text key={node} x={frame.xOf(node)} y={SIZE.line}>
+      <svg
+        class="heads"
+        width={frame.width}
+        height={namesTop + SIZE.head + (frame.nameLines - 1) * SIZE.line}
+        aria-hidden="true"
+      >
+        <SideNames sides={sides} columns={frame} />
+        {nodes.map((node, i) => (
+          <text key={node} x={frame.xOf(node)} y={namesTop + SIZE.line * (1 + (i % frame.nameLines))}>
             {sequence.leaders.includes(node) ? `${node} ★` : node}
           </text>
         ))}
@@ -60,6 +76,15 @@ export function Diagram({
       <svg width={frame.width} height={height} role="list" aria-label={`Steps of ${listText(nodes)}`}>
         <g aria-hidden="true">
           <path class="lifeline" d={nodes.map((node) => `M${frame.xOf(node)} 0V${height}`).join('')} />
+          {frame.walls.map((wall, i) => (
+            <WallView
+              key={i}
+              wall={wall}
+              columns={frame}
+              top={yOf(wall.cut.fromNanos)}
+              bottom={yOf(wall.cut.toNanos)}
+            />
+          ))}
           {sequence.outages
             .filter(({ node, state }) => nodes.includes(node) && state !== 'cut off')
             .map(({ node, fromNanos, toNanos }, i) => (
@@ -81,39 +106,35 @@ export function Diagram({
   );
 }
 
-/** Clients come first. The other nodes are grouped by their names without numbers, in the order of their first step. */
-function lifelinesOf(steps: readonly RunStep[], clients: readonly string[]): readonly string[] {
-  const nodes = [...new Set(steps.flatMap(nodesIn))];
-  const roleOf = (node: string): string => node.replaceAll(/\d+/g, '');
-  const roles = nodes.map(roleOf);
-  const rankOf = (node: string): number => (clients.includes(node) ? -1 : roles.indexOf(roleOf(node)));
-  return nodes.toSorted((a, b) => rankOf(a) - rankOf(b) || compareNodes(a, b));
-}
-
-function frameOf(nodes: readonly string[], steps: readonly RunStep[], room: number): Frame {
-  const [margin, minSpacing] = room < NARROW ? [SIZE.narrowMargin, SPACING.narrowMin] : [SIZE.margin, SPACING.min];
-  const left = SIZE.gutter + margin;
+function frameOf({ nodes, walls }: Lanes, steps: readonly RunStep[], room: number): Frame {
+  const { gutter, margin, minSpacing, nameLines } = room < NARROW ? LAYOUTS.narrow : LAYOUTS.wide;
+  const left = gutter + margin;
   const gaps = Math.max(1, nodes.length - 1);
-  const longest = Math.max(minSpacing, ...nodes.map(({ length }) => (length + 3) * (SIZE.character + 1)));
-  const spacing = Math.floor(Math.max(longest, Math.min(SPACING.max, (room - left - 2 * margin) / gaps)));
+  const longest = Math.max(...nodes.map(({ length }) => (length + 3) * (SIZE.character + 1)));
+  const fitting = Math.min(SIZE.maxSpacing, (room - left - 2 * margin) / gaps);
+  const spacing = Math.floor(Math.max(minSpacing, longest / nameLines, fitting));
   const operations = steps.filter(({ type }) => type === 'invocation').map(({ operation }) => operation);
   return {
     width: Math.max(room, left + gaps * spacing + margin),
+    gutter,
+    spacing,
+    nameLines: spacing >= Math.floor(longest) ? 1 : nameLines,
+    walls,
     xOf: (node) => left + nodes.indexOf(node) * spacing,
     colourOf: (operation) => (operations.includes(operation) ? `hue-${operations.indexOf(operation) % COLOURS}` : ''),
   };
 }
 
-function place(rows: readonly DiagramRow[], { width }: Frame): readonly Placed[] {
+function place(rows: readonly DiagramRow[], { width, gutter }: Frame): readonly Placed[] {
   let bottom = 0;
   return rows.map((row) => {
     const top = bottom;
     const [{ type }] = row.steps;
     const isArrow = row.isFold !== true && row.steps.some(({ from, node: to }) => from !== undefined && from !== to);
     const text = (isArrow ? '' : prefixOf(row)) + rowSentence(row);
-    const fitting = Math.floor((width - SIZE.gutter - 14 - widthOf('', row)) / characterWidthOf(row));
+    const fitting = Math.floor((width - gutter - 14 - widthOf('', row)) / characterWidthOf(row));
     const characters = isArrow || type === 'fault' ? fitting : Math.min(fitting, NOTE.characters);
-    const maxLines = width < NARROW ? NOTE.narrowLines : isArrow ? 1 : NOTE.lines;
+    const maxLines = width < NARROW ? NOTE.narrowLines : NOTE.lines;
     const lines = wrapped(text, Math.max(NOTE.minCharacters, characters), maxLines);
     const height = lines.length * SIZE.line + (isArrow ? SIZE.arrow - SIZE.line : 7);
     bottom += height + (row.answer === undefined ? 0 : 4);
@@ -211,11 +232,12 @@ function Box({ placed: { row, height, lines }, frame }: Omit<RowProps, 'time'>):
   const xs = row.steps
     .flatMap(nodesIn)
     .map(frame.xOf)
-    .filter((x) => x > SIZE.gutter);
-  const room = frame.width - SIZE.gutter - 1;
+    .filter((x) => x > frame.gutter);
+  const room = frame.width - frame.gutter - 1;
   const width = isFault ? room : Math.min(room, Math.max(...lines.map((line) => widthOf(line, row))) + 14);
   const centre = xs.length === 0 ? frame.width / 2 : (Math.min(...xs) + Math.max(...xs)) / 2;
-  const x = Math.round(Math.max(SIZE.gutter, Math.min(centre - width / 2, frame.width - width - 1)));
+  const centred = Math.max(frame.gutter, Math.min(centre - width / 2, frame.width - width - 1));
+  const x = Math.round(isFault ? centred : clearOfWalls(centred, width, centre, row, frame));
   return (
     <>
       <rect class="box" x={x} y={2} width={width} height={height - 4} rx={row.isFold === true ? 9 : 3} />
@@ -230,6 +252,16 @@ function Box({ placed: { row, height, lines }, frame }: Omit<RowProps, 'time'>):
   );
 }
 
+/** Moves a text sideways so that it stays on the side of a wall where `anchor` is, if there is room. Returns its x. */
+function clearOfWalls(x: number, width: number, anchor: number, { steps }: DiagramRow, frame: Frame): number {
+  const [{ nanos }] = steps;
+  const standing = frame.walls.filter(({ cut }) => cut.fromNanos <= nanos && nanos < cut.toNanos);
+  const edges = standing.flatMap((wall) => edgesOf(wall, frame));
+  const from = Math.max(frame.gutter, ...edges.filter((edge) => edge < anchor).map((edge) => edge + 3));
+  const to = Math.min(frame.width, ...edges.filter((edge) => edge >= anchor).map((edge) => edge - 3));
+  return edges.length === 0 || to - from < width ? x : Math.round(Math.max(from, Math.min(x, to - width)));
+}
+
 function arrowY({ lines }: Placed): number {
   return SIZE.arrow - 5 + (lines.length - 1) * SIZE.line;
 }
@@ -239,7 +271,7 @@ function Arrows({ placed, frame }: Omit<RowProps, 'time'>): VNode {
   const messages = row.steps.filter(({ type }) => type === 'message');
   const isAnswer = ({ replyTo }: RunStep): boolean => row.answer !== undefined && replyTo !== undefined;
   const pathsOf = (steps: readonly RunStep[], y: number): readonly VNode[] => {
-    const arrows = steps.map(({ from, node, fate }) => arrowOf(frame.xOf(from!), frame.xOf(node), y, fate === 'lost'));
+    const arrows = steps.map((step) => arrowOf(frame.xOf(step.from!), endOf(step, frame), y, step.fate === 'lost'));
     const joined = (part: keyof Arrow): string => [...new Set(arrows.map((arrow) => arrow[part]))].join('');
     const isReply = steps[0]?.replyTo !== undefined;
     return [
@@ -247,7 +279,10 @@ function Arrows({ placed, frame }: Omit<RowProps, 'time'>): VNode {
       <path key="tip" class={steps[0]?.fate === 'lost' ? 'cross' : 'tip'} d={joined('tip')} />,
     ];
   };
-  const left = Math.min(...messages.flatMap(nodesIn).map(frame.xOf)) + 10;
+  const ends = messages.flatMap((step) => [frame.xOf(step.from!), endOf(step, frame)]);
+  const labelWidth = Math.max(...lines.map((line) => widthOf(line, row)));
+  const left = clearOfWalls(Math.min(...ends) + 10, labelWidth, Math.max(...ends), row, frame);
+  const missed = messages.filter((step) => hitOf(step, frame.walls, frame) !== undefined).map(({ node }) => node);
   // Capitals are wider than the estimate, so a label that comes near the edge ends there.
   const fits = lines.every((line) => left + 1.15 * widthOf(line, row) <= frame.width);
   return (
@@ -256,6 +291,9 @@ function Arrows({ placed, frame }: Omit<RowProps, 'time'>): VNode {
         messages.filter((step) => !isAnswer(step)),
         arrowY(placed),
       )}
+      {[...new Set(missed)].map((node) => (
+        <circle key={node} class="missed" cx={frame.xOf(node)} cy={arrowY(placed)} r={3} />
+      ))}
       {row.answer !== undefined && pathsOf(messages.filter(isAnswer), arrowY(placed) + 6)}
       {lines.map((line, i) => (
         <text
@@ -278,10 +316,18 @@ interface Arrow {
   readonly tip: string;
 }
 
-/** A dot marks the sender. A lost message ends in a cross, short of its receiver. */
-function arrowOf(from: number, to: number, y: number, isLost: boolean): Arrow {
+/** A lost message ends at the wall that stopped it, or else short of its receiver. */
+function endOf(step: RunStep, frame: Frame): number {
+  const [from, to] = [frame.xOf(step.from!), frame.xOf(step.node)];
   const sign = Math.sign(to - from);
-  const end = to - sign * (isLost ? 22 : 2);
+  if (step.fate !== 'lost') return to - 2 * sign;
+  const hit = hitOf(step, frame.walls, frame);
+  return hit === undefined ? to - sign * Math.min(22, frame.spacing / 3) : hit - 5 * sign;
+}
+
+/** A dot marks the sender. A lost message ends in a cross. */
+function arrowOf(from: number, end: number, y: number, isLost: boolean): Arrow {
+  const sign = Math.sign(end - from);
   const dot = `M${from - 2.5} ${y}a2.5 2.5 0 1 0 5 0a2.5 2.5 0 1 0-5 0`;
   const tip = isLost ? `M${end - 4} ${y - 4}l8 8m0-8l-8 8` : `${dot}M${end} ${y}l${-8 * sign} -3.5v7z`;
   return { shaft: `M${from} ${y}H${end}`, tip };

@@ -18,6 +18,7 @@ import { NANOS_PER_MICRO } from '../../../support/units.ts';
 import { type CaseView, causesOf, isNeeded, momentText } from '../case/case-view.ts';
 import { citedBy } from '../case/citations.ts';
 import {
+  namedIn,
   oneOfEach,
   relatedOperations,
   requiredFaults,
@@ -38,7 +39,15 @@ const TOGETHER_NANOS = 100_000_000;
 /** The operations that the diagram follows: those that the violation cites, and those that explain them. */
 export function shownOperations(view: CaseView): readonly Invocation[] {
   const cited = ends(view.citations.cited, MAX.cited).flatMap(({ invocation }) => invocation ?? []);
-  const related = relatedOperations(view);
+  const citedKeys = new Set(cited.flatMap((one) => view.wording.keys(one)));
+  const named = namedIn(view);
+  // An operation on other keys only shifts the timing, or the count of messages that a fault waits for.
+  const isApart = (one: Invocation): boolean => {
+    const keys = view.wording.keys(one);
+    const isElsewhere = keys.length > 0 && !keys.some((key) => citedKeys.has(key) || view.isCited(key));
+    return isElsewhere && citedKeys.size > 0 && !named.has(one.invoke.index);
+  };
+  const related = relatedOperations(view).filter((one) => !isApart(one));
   // Many further operations only set the stage, unless the cited ones are mere symptoms of those on the same keys.
   const isSymptom = uncitedCauses(view).length > 0;
   if (related.length <= (isSymptom ? MAX.related : MAX.stage)) return [...cited, ...related];
@@ -157,7 +166,11 @@ export function shownFaults(view: CaseView): readonly FaultInterval[] {
   const destructive = untestedFaults(view).filter(
     ({ fromNanos }) => losses.has(fromNanos) && fromNanos > causes[0]!.fromNanos,
   );
-  const likely = during.length > 0 ? during.slice(0, MAX.untestedFaults) : untested.slice(-2);
+  // What a server reports, or why it exits, has more to do with its own faults than with those of others.
+  const observers = new Set<unknown>(shownObservations(view).map(({ process }) => process));
+  const own = untested.filter((fault) => targetsOf(fault).some((target) => observers.has(target)));
+  const likely = [...during.slice(0, MAX.untestedFaults), ...own.slice(-1)];
+  if (during.length === 0) likely.push(...untested.slice(likely.length - 2));
   return [
     ...new Set([...ends(requiredFaults(view), MAX.faults), ...view.faults.filter((fault) => isCited(view, fault))]),
     ...new Set([...likely, ...destructive.slice(0, MAX.untestedFaults)]),
@@ -178,7 +191,8 @@ export function faultStep(view: CaseView, fault: FaultInterval, nodes: ReadonlyS
   const letter = view.citations.of(fault.start)?.letter;
   const remarks = [
     isLong && 'Other links are cut too.',
-    cutsOf(fault).length > 0 && clientSides(view, nodes),
+    // With a trace, the wall shows where the clients are.
+    cutsOf(fault).length > 0 && view.trace?.cuts === undefined && clientSides(view, nodes),
     toNanos > fromNanos && (stop === undefined ? 'It never ends.' : `Until ${momentText(view, toNanos)}.`),
     view.needed === undefined && !isNeeded(view, fault) && !isCited(view, fault) && 'It may not matter.',
   ];
@@ -202,6 +216,10 @@ function clientSides({ system, topology }: CaseView, nodes: ReadonlySet<string>)
   return sides.length === 0 ? '' : `${listText(sides)}.`;
 }
 
+function targetsOf({ value }: FaultInterval): readonly string[] {
+  return [(Object(value) as Fields)['targets'] ?? []].flat().map(String);
+}
+
 /** For each node, those from which it hears nothing. */
 function cutsOf({ value }: FaultInterval): readonly (readonly [string, readonly string[]])[] {
   const grudge = recordedGrudge(value);
@@ -210,10 +228,10 @@ function cutsOf({ value }: FaultInterval): readonly (readonly [string, readonly 
 
 export function outagesOf({ faults, history, endNanos }: CaseView): readonly Downtime[] {
   const stopped = faults.flatMap((fault): readonly Downtime[] => {
-    const { fromNanos, stop, value } = fault;
+    const { fromNanos, stop } = fault;
     const toNanos = stop === undefined ? endNanos + 1 : fault.toNanos;
     const state = hasEffect(fault, 'paused-clients') ? undefined : serverStateOf(fault);
-    const targets = [(Object(value) as Fields)['targets'] ?? []].flat().map(String);
+    const targets = targetsOf(fault);
     return state === 'down' || state === 'paused' ? targets.map((node) => ({ node, state, fromNanos, toNanos })) : [];
   });
   const { topology, states = [] } = Cluster.of(history) ?? {};

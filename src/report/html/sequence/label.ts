@@ -79,6 +79,18 @@ function withOwners(content: unknown): unknown {
   );
 }
 
+/** Whether a value is part of a transaction in Jepsen's notation, such as `["append", 2, 6]`. */
+function isMicroOperation(value: unknown): value is readonly unknown[] {
+  return (
+    Array.isArray(value) && value.length === 3 && typeof value[0] === 'string' && /^(?:r|w|append)$/.test(value[0])
+  );
+}
+
+/** The first digits of a time since 1970 are the same throughout a run. */
+function shortNumber(text: string): string {
+  return text.replace(/^\d{6,12}(\d{7})$/, '…$1');
+}
+
 /** A value scores for being a name of the violation, and for being near the top. */
 function valuesIn(value: unknown, field: string, depth: number, context: Context): readonly Value[] {
   const name = counterWords(field);
@@ -86,6 +98,13 @@ function valuesIn(value: unknown, field: string, depth: number, context: Context
   if (isFields(value)) return Object.entries(value).flatMap(([key, item]) => valuesIn(item, key, depth + 1, context));
   if (Array.isArray(value)) {
     const items = value.flatMap((item) => valuesIn(item, field, depth + 0.5, context));
+    if (value.length > 0 && value.every(isMicroOperation)) {
+      const text = clipped(
+        value.map((one) => one.flatMap((item) => (item === null ? [] : briefValue(item))).join(' ')).join('; '),
+        LIMITS.real.length,
+      );
+      return [{ text, score: Math.max(score, ...items.map((item) => item.score)) }];
+    }
     if (value.length === 1 && !(isFields(value[0]) && name !== '')) return items;
     if (value.length === 0) return [{ text: name === '' ? 'nothing' : `no ${name}`, score: score / 2 }];
     if (
@@ -112,13 +131,14 @@ function valuesIn(value: unknown, field: string, depth: number, context: Context
     const adjective = name.replace(/^is /, '');
     return [{ text: value ? adjective : `not ${adjective}`, score: score + (value ? 0 : 0.02) }];
   }
-  const stamp = typeof value === 'number' && context.units?.[field] === 'timestamp' ? stampText(value) : undefined;
+  const isTimestamp = typeof value === 'number' && context.units?.[field] === 'timestamp';
+  const stamp = isTimestamp ? shortNumber(stampText(value)) : undefined;
   if (stamp !== undefined) {
     const isStamp = context.stamps?.includes(field) === true;
     return [{ text: `${name.replace(/ micros$/, '')} ${stamp}`.trim(), score: isName ? 3 : 0.05, isStamp }];
   }
-  if (isClockReading(value) && !isName) return [{ text: `${name} ${whole}`.trim(), score: 0.05 }];
-  const text = clipped(whole, MAX_VALUE_LENGTH);
+  if (isClockReading(value) && !isName) return [{ text: `${name} ${shortNumber(whole)}`.trim(), score: 0.05 }];
+  const text = typeof value === 'number' ? shortNumber(whole) : clipped(whole, MAX_VALUE_LENGTH);
   if (TAG.test(field) && typeof value === 'string') return [{ text, score, isTag: true }];
   if (isName && Number.isNaN(Number(value))) return [{ text, score: score + 2 }];
   const isValue = isName && (Number(value) >= 10 || DATA.test(field));

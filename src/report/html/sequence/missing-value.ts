@@ -1,21 +1,16 @@
-// The way that a value should have taken to a replica that lacks it: over a connection, or through a disk.
+// The way that a value should have taken to a replica that lacks it: over connections, or through a disk.
 import type { Invocation } from '../../../history/history.ts';
 import { describeSync, lostChangesOf } from '../../../history/lost-changes.ts';
 import { scalarsOf } from '../../../history/mentions.ts';
-import { countOf, listText } from '../../../history/text/plain-text.ts';
+import { durationText, listText } from '../../../history/text/plain-text.ts';
 import { NANOS_PER_MICRO } from '../../../support/units.ts';
 import type { CaseView } from '../case/case-view.ts';
-import { nodesIn, type StepSequence } from './step.ts';
-import { KEEP_ALIVE, type TracedStep } from './traced-steps.ts';
+import { outagesOf } from './history-steps.ts';
+import { overRoute, remarkAt, routeBetween, type Way } from './route.ts';
+import type { TracedStep } from './traced-steps.ts';
 
-/** Of more steps, the first ones are drawn. A handshake with its first exchange takes about six messages. */
-const MAX = { sent: 2, handshake: 6, connectionEvents: 4, fileOperations: 6 };
-
-/** The steps that the diagram must have. */
-export interface Way extends Pick<StepSequence, 'where'> {
-  /** Steps of the trace, and notes on what did not happen. */
-  readonly steps: readonly TracedStep[];
-}
+/** Of more, the first ones are drawn. */
+const MAX_FILE_OPERATIONS = 6;
 
 /** A read that one server answered without asking another, so that its result is that server's own value. */
 export interface LocalRead {
@@ -48,21 +43,22 @@ export function wayOf(view: CaseView, traced: readonly TracedStep[]): Way {
   const source = [writer, ...reads.map(({ server }) => server)].find(
     (one) => one !== undefined && one !== target.server,
   );
+  const [fromNanos, toNanos] = [write.invoke.time, target.invocation.invoke.time];
   if (source === undefined) {
     if (onDisk.steps.length > 0) return onDisk;
+    const unwritten = notYetWritten(view, traced, target.server, fromNanos, toNanos);
+    if (unwritten.length > 0) return { steps: unwritten };
     // What overwrites a value comes last, and often after its acknowledgement.
-    const files = fileOperations(traced, target.server, write.invoke.time, endOfRace(view, write));
-    return { steps: files.slice(-MAX.fileOperations) };
+    const files = fileOperations(traced, target.server, fromNanos, endOfRace(view, write));
+    return { steps: files.slice(-MAX_FILE_OPERATIONS) };
   }
-  // Where a leader, a store or a broker passes values on, the link between these two servers says nothing. The messages
-  // of a model are known by their content instead.
-  const isDirect = traced.some(({ step, peer, message }) => {
-    const isReal = peer !== undefined || message?.text !== undefined || message?.connection !== undefined;
-    return isReal && [source, target.server].every((server) => [...nodesIn(step), peer].includes(server));
-  });
-  if (view.system?.claim.cap === 'CP' || !isDirect) return onDisk;
-  const onLink = overLink(traced, [source, target.server], write.invoke.time, target.invocation.invoke.time);
-  return { steps: [...onDisk.steps, ...onLink.steps], where: onDisk.where ?? onLink.where };
+  // Where a leader passes values on, no one route is theirs.
+  const clients = view.topology?.clients.map(({ name }) => name) ?? [];
+  const route = view.system?.claim.cap === 'CP' ? [] : routeBetween(traced, source, target.server, clients);
+  const { steps, where, arrivals } = overRoute(traced, route, fromNanos, toNanos);
+  const holders = source === writer ? [[source, fromNanos] as const, ...arrivals] : [];
+  const unwritten = holders.flatMap(([host, nanos]) => notYetWritten(view, traced, host, nanos, toNanos));
+  return { steps: [...onDisk.steps, ...steps, ...unwritten], where: onDisk.where ?? where };
 }
 
 /** The time at which a write and all writes that began before its end were over. */
@@ -99,61 +95,6 @@ function missingWrite(view: CaseView, reads: readonly LocalRead[]): Invocation |
   );
 }
 
-/** What two servers exchanged after a write, what became of their connections, and what is left of those. */
-function overLink(
-  traced: readonly TracedStep[],
-  pair: readonly [source: string, target: string],
-  fromNanos: number,
-  toNanos: number,
-): Way {
-  const [source, target] = pair;
-  const between = traced.filter(({ step, peer }) => {
-    const nodes = [...nodesIn(step), peer];
-    return step.nanos <= toNanos && pair.every((server) => nodes.includes(server));
-  });
-  const events = between.filter(({ connection }) => connection?.change !== undefined);
-  const later = between.filter(({ step, connection }) => connection?.change === undefined && step.nanos >= fromNanos);
-  const data = later.filter(({ message }) => message!.kind !== KEEP_ALIVE);
-  const reopened = events
-    .slice(events.findLastIndex(({ connection }) => connection!.change === 'end') + 1)
-    .find(({ step }) => step.nanos >= fromNanos);
-  const handshake = data.filter(({ step }) => step.nanos >= (reopened?.step.nanos ?? Infinity));
-  const sent = data.filter(({ step }) => step.from === source);
-  // If the target pulls, the value should be in the first reply that it gets.
-  const reply = sent.find(({ step }) => step.replyTo !== undefined);
-  const pull = between.filter((one) => reply !== undefined && (one === reply || one.step.id === reply.step.replyTo));
-  const drawn = new Set([
-    ...events.slice(-MAX.connectionEvents),
-    ...data.slice(0, MAX.sent),
-    ...sent.slice(0, 1),
-    ...pull,
-    ...handshake.slice(0, MAX.handshake),
-  ]);
-  const omitted = sent.filter((one) => !drawn.has(one)).length;
-  const nothing = `nothing${sent.length > 0 ? ' more' : ''}${later.length > data.length ? ' except pings and pongs' : ''}`;
-  const amount = omitted > 0 ? `another ${countOf(omitted, 'message')}` : nothing;
-  const text = `sends ${target} ${amount} before the read. ${connectionState(between, pair)}`.trim();
-  const place = (handshake[0] ?? sent[0])?.step.source;
-  const deed =
-    handshake.length > 0 ? `reconnected ${listText(pair)}` : `sent the first message to ${target} after the write`;
-  return {
-    steps: [...drawn, remarkAt(source, toNanos - 1, text)],
-    where: place === undefined ? undefined : { place, text: deed },
-  };
-}
-
-/** Empty if the servers are not seen to use TCP. */
-function connectionState(between: readonly TracedStep[], pair: readonly string[]): string {
-  const holders = new Map<string, ReadonlySet<string>>();
-  for (const { connection } of between)
-    if (connection !== undefined)
-      holders.set(connection.id, (holders.get(connection.id) ?? new Set(pair)).difference(new Set(connection.endsAt)));
-  const [best] = [...holders.values()].sort((a, b) => b.size - a.size);
-  if (best === undefined) return '';
-  if (best.size === 1) return `Their connection is half open: only ${listText([...best])} has it.`;
-  return best.size === 0 ? 'They have no connection.' : 'Their connection is open.';
-}
-
 /** The decisive loss or else any, preferably on the given server, with the file operations that led to it. */
 function lostOnDisk({ history, failure }: CaseView, traced: readonly TracedStep[], server: string | undefined): Way {
   const all = lostChangesOf(history);
@@ -166,7 +107,7 @@ function lostOnDisk({ history, failure }: CaseView, traced: readonly TracedStep[
   const since = fileOperations(traced, host, nanos - ageMicros * NANOS_PER_MICRO, nanos);
   // Blocking calls take no time, so earlier operations may have the time of the lost one.
   const first = since.findIndex(({ fileEvent }) => fileEvent === event);
-  const files = first < 0 ? [] : since.slice(first, first + MAX.fileOperations);
+  const files = first < 0 ? [] : since.slice(first, first + MAX_FILE_OPERATIONS);
   const others = all.flatMap((one) => (one.nanos === nanos && one.path === path && one !== loss ? one.host : []));
   const alike = others.length === 0 ? '' : ` (like ${listText(others)})`;
   const place = decisive.includes(loss) ? files[0]?.step.source : undefined;
@@ -176,12 +117,29 @@ function lostOnDisk({ history, failure }: CaseView, traced: readonly TracedStep[
   };
 }
 
+/** A remark if a host went down with a value that it had not even begun to write, so that no sync could have saved it. */
+function notYetWritten(
+  view: CaseView,
+  traced: readonly TracedStep[],
+  host: string,
+  fromNanos: number,
+  toNanos: number,
+): readonly TracedStep[] {
+  const stop = outagesOf(view).find(
+    (outage) =>
+      outage.node === host && outage.state === 'down' && fromNanos < outage.fromNanos && outage.fromNanos < toNanos,
+  )?.fromNanos;
+  const writes = traced.filter(({ step, kind }) => step.type === 'write' && step.node === host && kind !== 'state');
+  // The trace has no writes of a store that runs inside capcheck. It has all those of a program whose lines it knows.
+  const isWatched = writes.length > 0 || traced.some(({ step }) => step.from === host && step.source !== undefined);
+  if (stop === undefined || !isWatched || writes.some(({ step }) => fromNanos <= step.nanos && step.nanos <= stop))
+    return [];
+  const time = durationText((stop - fromNanos) / NANOS_PER_MICRO);
+  return [remarkAt(host, stop + 1, `had written nothing to its disk in the ${time} before it went down.`)];
+}
+
 function fileOperations(traced: readonly TracedStep[], host: string, from: number, to: number): readonly TracedStep[] {
   return traced.filter(
     ({ kind, step }) => kind === 'file' && step.node === host && from <= step.nanos && step.nanos <= to,
   );
-}
-
-function remarkAt(node: string, nanos: number, text: string): TracedStep {
-  return { step: { type: 'note', nanos, node, text, operation: -1, isFinding: true }, kind: text, content: text };
 }

@@ -21,6 +21,8 @@ const CERTAIN = 12;
 /** A kind or a name that occurs more often than this is routine, such as a heartbeat. */
 const MAX_RARE = 12;
 const MAX_NAMES = 40;
+/** Requests that take or release a lock, by their names in SQL, Redis and most protocols. */
+const LOCK = /(?:\b|_)(?:un)?lock|\bFOR (?:NO KEY )?(?:UPDATE|SHARE)\b|\bSET(?:NX\b| .* NX\b)/i;
 const ELECTION_NANOS = 30_000_000;
 
 /** The keys, ids and values of the violation. Small numbers and plain words are left out, since they are everywhere. */
@@ -269,6 +271,7 @@ function actions(all: readonly TracedStep[]): (step: TracedStep) => number {
     const unusual = step.fate === undefined ? 0 : 1;
     if (step.replyTo !== undefined) return unusual * 2;
     const [call] = message?.calls ?? [];
+    if (LOCK.test(step.text)) return unusual + 3.5;
     // Bytes that start no call on a link with calls are a handshake.
     if (call === undefined && callers.has(`${step.from} ${step.node}`)) return unusual;
     if (call !== undefined) {

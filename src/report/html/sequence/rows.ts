@@ -1,6 +1,7 @@
 // Packs steps into the rows of the diagram. A step joins an earlier row only if that keeps the order at each node.
 import { clipped, countOf, durationText } from '../../../history/text/plain-text.ts';
 import { NANOS_PER_MICRO } from '../../../support/units.ts';
+import { differences } from './differences.ts';
 import { stepLabel } from './label.ts';
 import { nodesIn, type StepSequence, type RunStep } from './step.ts';
 
@@ -32,11 +33,16 @@ export function diagramRows(sequence: StepSequence, isWide = false): readonly Di
   if (isWide) return steps.map(rowOf);
   const rows: DiagramRow[] = [];
   for (const step of steps) if (step.role === 'chosen') add(rows, rowOf(step));
-  const packed = joinNeighbours(joinNeighbours(rows, withAnswer), repeated);
+  const packed = joinNeighbours(joinNeighbours(withDifferences(rows, sequence), withAnswer), repeated);
   return withFolds(
     packed,
     steps.filter(({ role }) => role === 'folded'),
   );
+}
+
+/** The steps that rows show, as opposed to those that they count. */
+export function drawnSteps(rows: readonly DiagramRow[]): readonly RunStep[] {
+  return rows.filter(({ isFold }) => isFold !== true).flatMap(({ steps }) => steps);
 }
 
 function remarkOn({ fate, isRetry, isJoined, nanos, sentNanos = nanos }: RunStep): string {
@@ -92,6 +98,23 @@ function sharedLabel({ steps, label }: DiagramRow, { steps: [step], label: own }
   const isFanOut = twins.every(({ from, node }) => from === step.from && node !== step.node);
   const isFanIn = twins.every(({ from, node }) => from !== step.from && node === step.node);
   return isFanOut || isFanIn ? label : undefined;
+}
+
+/** Adds to the labels of messages that look alike, and go to the same nodes, the fields in which they differ. */
+function withDifferences(rows: readonly DiagramRow[], sequence: StepSequence): readonly DiagramRow[] {
+  const looks = Map.groupBy(
+    rows.filter(({ steps }) => steps[0].type === 'message' && steps.every(({ type }) => type !== 'completion')),
+    ({ steps: [first] }) => `${first.node} ${stepLabel(first, sequence)}`,
+  );
+  const labels = new Map<DiagramRow, string>();
+  for (const alike of looks.values()) {
+    const firsts = alike.map(({ steps }) => steps[0]);
+    for (const [i, difference] of differences(firsts).entries()) {
+      const label = clipped(stepLabel(firsts[i]!, sequence), MAX_LABEL_LENGTH);
+      labels.set(alike[i]!, `${label} · ${difference}${remarkOn(firsts[i]!)}`);
+    }
+  }
+  return rows.map((row) => ({ ...row, label: labels.get(row) ?? row.label }));
 }
 
 function joinNeighbours(

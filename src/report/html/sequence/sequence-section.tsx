@@ -9,8 +9,10 @@ import { type CaseView, neededConditions } from '../case/case-view.ts';
 import { relatedOperations, requiredFaults } from '../case/relevant.ts';
 import { Diagram } from './diagram.tsx';
 import { shownFaults, shownOperations, untestedFaults } from './history-steps.ts';
-import { diagramRows } from './rows.ts';
+import { lanesOf } from './lanes.ts';
+import { diagramRows, drawnSteps } from './rows.ts';
 import { nodesIn, type StepSequence } from './step.ts';
+import { wallRemarks } from './walls.tsx';
 
 /** The steps that led to the violation. The page's script adds selection, and the control that widens it. */
 export function SequenceSection({
@@ -37,6 +39,7 @@ export function SequenceSection({
     elections < sequence.elections && `${elections} of ${countOf(sequence.elections, 'election')}`,
     (sequence.leaders.length > 0 || elections > 0) && '★ elected leader',
     sequence.outages.some(({ node, state }) => state !== 'cut off' && nodes.has(node)) && 'hatched: down or paused',
+    ...wallRemarks(lanesOf(sequence, drawnSteps(rows)).walls),
     hiddenFaults.length > 0 && `${countOf(hiddenFaults.length, 'more required fault')} below`,
     omitted.length > 0 && `${countOf(omitted.length, 'more operation')} in the table below`,
     view.history.operations.some(isLivelock) && 'of a livelock, only the first and the last messages are kept',

@@ -12,6 +12,8 @@ export interface RunStep {
   readonly text: string;
   /** The content of a message or a write, from which its label takes some values. */
   readonly json?: string | undefined;
+  /** For an HTTP request: those of its headers that other chosen requests to its receiver don't share. */
+  readonly headers?: Readonly<Record<string, string>> | undefined;
   /** All that there is to say, if that is more than `text` and `json`. */
   readonly wholeText?: string | undefined;
   /** The index of the invocation that caused it, or -1. */
@@ -46,6 +48,20 @@ export interface RunStep {
   readonly isJoined?: boolean;
   /** For a write: whether it removes records. */
   readonly isLoss?: boolean;
+  /** For a loss: whether a power loss is its cause. */
+  readonly isPowerLoss?: true | undefined;
+}
+
+/** The links that a fault has cut. */
+export interface Cut {
+  /** The number of the fault. */
+  readonly fault: number | undefined;
+  /** Whether the fault has a row. */
+  readonly isShown: boolean;
+  readonly fromNanos: number;
+  readonly toNanos: number;
+  /** For each node, those that its messages don't reach. */
+  readonly blocked: Readonly<Record<string, readonly string[]>>;
 }
 
 /** A time during which a server does not run, or is cut off from most others. */
@@ -68,6 +84,7 @@ export interface StepSequence {
   /** The servers that lead a group throughout. */
   readonly leaders: readonly string[];
   readonly outages: readonly Downtime[];
+  readonly cuts: readonly Cut[];
   /** The keys, ids and values of the violation. Labels prefer them. */
   readonly names: readonly string[];
   /** The fields of timestamps that a variant's code reads. Labels always have them. */

@@ -210,26 +210,28 @@ function briefSql(call: TracedCall): string {
     .replace(/ RETURNING [^']*$/i, '');
 }
 
-function writeSteps({ micros, node, log, records, replaced, operation, trigger }: TracedWrite): readonly TracedStep[] {
+function writeSteps(write: TracedWrite): readonly TracedStep[] {
+  const { micros, node, log, records, replaced, isPowerLoss } = write;
   const [before, after] = [(replaced ?? []).map(contentJson), records.map(contentJson)];
   const isKept = after.every((json, i) => json === before[i]);
   if (isKept && before.length === after.length) return [];
-  const dropped = isKept ? replaced!.slice(records.length) : [];
-  const isLoss = dropped.length > 0;
-  const text = isLoss ? `drops from ${log}` : `${replaced === undefined ? 'writes to' : 'replaces'} ${log}`;
-  const value = isLoss ? dropped : records;
+  const isLoss = isKept || isPowerLoss === true;
+  const kept = new Set(after);
+  const dropped = isKept ? replaced!.slice(records.length) : replaced?.filter((_, i) => !kept.has(before[i]));
+  const value = isLoss ? dropped! : records;
   const json = contentJson(value.length === 1 ? value[0] : value);
-  const step = {
-    type: 'write',
-    nanos: micros * NANOS_PER_MICRO,
-    node,
-    text,
-    json,
-    operation,
-    trigger,
-    isLoss,
-  } as const;
-  return [{ step, kind: text, content: `${text} ${withoutClocks(json)}` }];
+  const text = writeText(write, isLoss, value.length);
+  const cause = isPowerLoss ? { operation: -1, isPowerLoss } : { operation: write.operation, trigger: write.trigger };
+  const step = { type: 'write', nanos: micros * NANOS_PER_MICRO, node, text, json, isLoss, ...cause } as const;
+  const kind = isPowerLoss ? `power loss ${log}` : text;
+  return [{ step, kind, content: `${text} ${withoutClocks(json)}` }];
+}
+
+function writeText({ log, replaced, isPowerLoss }: TracedWrite, isLoss: boolean, count: number): string {
+  if (isPowerLoss && count === 0) return `loses the unsynced replacement of ${log}`;
+  if (isPowerLoss) return `loses ${count === 1 ? 'an unsynced write' : `${count} unsynced writes`} to ${log}`;
+  if (isLoss) return `drops from ${log}`;
+  return `${replaced === undefined ? 'writes to' : 'replaces'} ${log}`;
 }
 
 function annotationSteps({ name, value, micros, node, operation, trigger }: TracedAnnotation): readonly TracedStep[] {

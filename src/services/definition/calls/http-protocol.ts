@@ -67,7 +67,7 @@ class HttpConversation implements Conversation {
     const [, method = '', target = ''] = REQUEST_LINE.exec(head)!;
     const request = httpRequest(method, target, describeBytes(content));
     this.#unanswered.push(request);
-    return { length, request };
+    return { length, request, headers: headersIn(head) };
   }
 
   readServer(input: Buffer): ServerPart | undefined {
@@ -124,6 +124,11 @@ function readHead(input: Buffer, starts: readonly string[], firstLine: RegExp): 
   const end = /\n\r?\n/.exec(text);
   if (!isPossible || (end === null && text.length === MAX_HEAD_BYTES)) throw new Error('not HTTP');
   return end === null ? undefined : text.slice(0, end.index + end[0].length);
+}
+
+/** Parses only on demand, since only a page needs the headers. */
+function* headersIn(head: string): Iterable<readonly [name: string, value: string]> {
+  for (const [, name, value] of head.matchAll(/\n([^\s:]+):(.*)/g)) yield [name!.toLowerCase(), value!.trim()];
 }
 
 function bodyLengthOf(head: string): number | 'chunked' | undefined {

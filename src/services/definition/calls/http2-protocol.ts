@@ -22,7 +22,7 @@ export function mayBeHttp2(first: Buffer, isFromServer: boolean): boolean {
   return isFromServer ? first[0] === 0 : first.toString('latin1', 0, 3) === 'PRI';
 }
 
-type Content = Pick<ClientPart, 'request' | 'messages'>;
+type Content = Pick<ClientPart, 'request' | 'headers' | 'messages'>;
 
 class Http2Conversation implements Conversation {
   readonly #client = new Http2FrameReader();
@@ -114,7 +114,8 @@ class PlainStream extends Http2Stream {
 
   fromClient({ fields, payload }: Http2Frame): Content {
     const request = this.request!;
-    if (fields?.has(':method')) return { request, messages: [{ kind: this.name, text: request.text }] };
+    if (fields?.has(':method'))
+      return { request, headers: fields, messages: [{ kind: this.name, text: request.text }] };
     if (fields !== undefined || payload.length === 0) return {};
     const isFirst = !this.#hasBody;
     this.#hasBody = true;
@@ -149,6 +150,7 @@ class PlainStream extends Http2Stream {
  */
 class GrpcStream extends Http2Stream {
   protected readonly name: string;
+  readonly #metadata: ReadonlyMap<string, string>;
   readonly #requests: GrpcMessageReader;
   readonly #replies: GrpcMessageReader;
   #firstReply = '';
@@ -157,6 +159,7 @@ class GrpcStream extends Http2Stream {
   constructor({ fields }: Http2Frame) {
     super();
     this.name = grpcMethodOf(fields!.get(':path') ?? '');
+    this.#metadata = fields!;
     this.#requests = new GrpcMessageReader(this.name);
     this.#replies = new GrpcMessageReader(this.name);
   }
@@ -168,7 +171,7 @@ class GrpcStream extends Http2Stream {
     const messages = (isEmptyCall ? [''] : contents).map((content) => ({ kind: name, text: lineOf(name, content) }));
     if (this.request !== undefined || messages.length === 0) return { messages };
     this.request = { name, text: messages[0]!.text, kind: 'write', reads: [], writes: [], stream };
-    return { request: this.request, messages };
+    return { request: this.request, headers: this.#metadata, messages };
   }
 
   fromServer({ fields, payload, endsStream }: Http2Frame): Content {

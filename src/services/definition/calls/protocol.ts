@@ -35,6 +35,8 @@ export interface StreamMessage {
 export interface ClientPart extends StreamPart {
   /** Absent for bytes that start no call, such as a handshake or the rest of a body. */
   readonly request?: ParsedRequest;
+  /** The headers of an HTTP request, with their names in lower case. */
+  readonly headers?: Iterable<readonly [name: string, value: string]>;
   /** The bytes that the server gets in place of this part. */
   readonly replacement?: Buffer;
   /** Bytes that make the server send its reply to this part without waiting for the next one. */

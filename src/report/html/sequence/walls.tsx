@@ -1,0 +1,90 @@
+// Draws the walls of partitions, and names their sides above the lifelines.
+import type { VNode } from 'preact';
+import { countOf } from '../../../history/text/plain-text.ts';
+import { isStoppedBy, type Side, type Wall } from './lanes.ts';
+import type { RunStep } from './step.ts';
+
+/** In pixels. */
+const SIZE = { thickness: 8, arrowEvery: 36, character: 6.2 };
+export const SIDES_HEIGHT = 20;
+
+/** Where the lifelines are. */
+export interface Columns {
+  readonly spacing: number;
+  xOf(this: void, node: string): number;
+}
+
+/** A wall is as thin as a line, unless it takes in lifelines that reach both of its sides. */
+export function edgesOf({ left, right }: Wall, { spacing, xOf }: Columns): readonly [number, number] {
+  const inset = (spacing - SIZE.thickness) / 2;
+  return [xOf(left) + inset, xOf(right) - inset];
+}
+
+/** The x at which a lost message hits a wall. Undefined if it was lost for another reason. */
+export function hitOf(step: RunStep, walls: readonly Wall[], columns: Columns): number | undefined {
+  const [from, to] = [columns.xOf(step.from!), columns.xOf(step.node)];
+  const edges = walls
+    .filter(({ cut }) => isStoppedBy(cut, step))
+    .flatMap((wall) => edgesOf(wall, columns))
+    .filter((x) => Math.min(from, to) < x && x < Math.max(from, to));
+  return edges.sort((a, b) => Math.abs(a - from) - Math.abs(b - from))[0];
+}
+
+interface WallProps {
+  readonly wall: Wall;
+  readonly columns: Columns;
+  readonly top: number;
+  readonly bottom: number;
+}
+
+export function WallView({ wall, columns, top, bottom }: WallProps): VNode | null {
+  if (bottom <= top) return null;
+  const [left, right] = edgesOf(wall, columns);
+  const middles = [...new Set([left + SIZE.thickness / 2, right - SIZE.thickness / 2])];
+  const sign = wall.passes === 'left' ? -1 : 1;
+  const count = wall.passes === undefined ? 0 : Math.ceil((bottom - top) / SIZE.arrowEvery);
+  const arrows = Array.from({ length: count }, (_, i) => top + ((i + 0.5) * (bottom - top)) / count).flatMap((y) =>
+    middles.map((x) => `M${x + 9 * sign} ${Math.round(y)}l${-14 * sign} -7v14z`),
+  );
+  return (
+    <g class={wall.isPartial ? 'wall partial' : 'wall'}>
+      <rect x={left} y={top} width={right - left} height={bottom - top} />
+      <path class="bricks" d={middles.map((x) => `M${x} ${top}V${bottom}`).join('')} />
+      {count > 0 && <path class="passes" d={arrows.join('')} />}
+    </g>
+  );
+}
+
+/** A bracket above each side, with its servers or, if they don't fit, their number. */
+export function SideNames({ sides, columns }: { readonly sides: readonly Side[]; readonly columns: Columns }): VNode {
+  const overhang = Math.min(48, columns.spacing / 2 - 4);
+  return (
+    <>
+      {sides.map(({ lanes, servers }) => {
+        const [left, right] = [columns.xOf(lanes[0]!) - overhang, columns.xOf(lanes.at(-1)!) + overhang];
+        const count = servers.length === 0 ? 'clients' : countOf(servers.length, 'server');
+        const room = right - left + (columns.spacing - 2 * overhang) / 2;
+        const names = [`${count}: ${servers.join(', ')}`.replace(/: $/, ''), count];
+        return (
+          <g key={lanes[0]} class="side">
+            <path d={`M${left} ${SIDES_HEIGHT + 2}v-5H${right}v5`} />
+            <text x={(left + right) / 2} y={SIDES_HEIGHT - 7}>
+              {names.find(({ length }) => length * SIZE.character <= room)}
+            </text>
+          </g>
+        );
+      })}
+    </>
+  );
+}
+
+/** What the caption says about the walls. */
+export function wallRemarks(walls: readonly Wall[]): readonly string[] {
+  const remarks = [
+    [walls.length > 0, 'wall: partition; ○ where a lost message was going'],
+    [walls.some(({ passes }) => passes !== undefined), 'its arrows: the direction that still works'],
+    [walls.some(({ isPartial }) => isPartial), 'broken wall: some links across it work'],
+    [walls.some(({ isWide }) => isWide), 'nodes inside a wall reach both sides'],
+  ] as const;
+  return remarks.flatMap(([applies, remark]) => (applies ? remark : []));
+}
