@@ -43,6 +43,23 @@ test('a page shows that a half-open connection carried nothing', async () => {
   expect(readdirSync(join(cwd, 'reports/replays')).filter((name) => name.endsWith('.html'))).toHaveLength(2);
 });
 
+test('a page follows a value to the relay that went down before it had written or sent it', async () => {
+  const crash = { after: '200ms', for: '100ms', fault: 'crash', target: { servers: ['hub'] } };
+  const { page } = failureOf(
+    await runScenario(fixture('relay'), [add('c1', 41), crash, { ...add('c2', 42), after: '1s' }], '--no-shrink'),
+  );
+  const story = stepsOf(page).join('\n');
+  expect(story).toContain('n1 to hub: GET /n1/41');
+  expect(story).toMatch(/hub: had written nothing to its disk in the \S+ ms before it went down/);
+  expect(story).toMatch(/n1: sends hub .*\n(.*\n)*hub: sends n2 /);
+});
+
+test('two requests that look alike show the header in which they differ', async () => {
+  const { page } = failureOf(await runScenario(fixture('new-keys'), [add('c1', 41)], '--no-shrink'));
+  const requests = stepsOf(page).flatMap((step) => /^api to store: (PUT .*) →/.exec(step)?.[1] ?? []);
+  expect(requests).toEqual(['PUT /41 · idempotency-key: first', 'PUT /41 · idempotency-key: second (again)']);
+});
+
 test('a fault can wait for a frame that the test names, and the page shows what each replica holds', async () => {
   const when = { event: 'message', node: 'n2', kind: 'addition' };
   const pause = { when, for: '10ms', fault: 'pause', target: { servers: ['n2'] } };

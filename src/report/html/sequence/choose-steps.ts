@@ -148,13 +148,10 @@ function cutsUntil(view: CaseView, shown: readonly FaultInterval[], endNanos: nu
     const fromNanos = fromMicros * NANOS_PER_MICRO;
     if (fromNanos > endNanos || links.length === 0) return [];
     const toNanos = toMicros === undefined ? view.endNanos + 1 : toMicros * NANOS_PER_MICRO;
-    const isCause = (fault: FaultInterval): boolean =>
-      fault.fromNanos === fromNanos && hasEffect(fault, 'cut', 'cut-servers');
-    const causes = view.faults.filter(isCause);
-    const fault = causes.find(({ stop }) => (stop?.time ?? toNanos) === toNanos) ?? causes[0];
+    const isShown = shown.some((fault) => fault.fromNanos === fromNanos && hasEffect(fault, 'cut', 'cut-servers'));
     const bySender = [...Map.groupBy(links, ([from]) => from)];
     const blocked = Object.fromEntries(bySender.map(([from, own]) => [from, own.map(([, to]) => to)]));
-    return { fault: fault?.number, isShown: fault !== undefined && shown.includes(fault), fromNanos, toNanos, blocked };
+    return { isShown, fromNanos, toNanos, blocked };
   });
 }
 

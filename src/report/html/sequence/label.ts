@@ -86,9 +86,9 @@ function isMicroOperation(value: unknown): value is readonly unknown[] {
   );
 }
 
-/** The first digits of a time since 1970 are the same throughout a run. */
+/** The first digits of microseconds or nanoseconds since 1970 are the same throughout a run. */
 function shortNumber(text: string): string {
-  return text.replace(/^\d{6,12}(\d{7})$/, '…$1');
+  return text.replace(/^\d{8,12}(\d{7})$/, '…$1');
 }
 
 /** A value scores for being a name of the violation, and for being near the top. */

@@ -54,8 +54,6 @@ export interface RunStep {
 
 /** The links that a fault has cut. */
 export interface Cut {
-  /** The number of the fault. */
-  readonly fault: number | undefined;
   /** Whether the fault has a row. */
   readonly isShown: boolean;
   readonly fromNanos: number;

@@ -95,3 +95,13 @@ test('a page pairs each reply of HTTP/2 with its own request, also if they share
     'GET / → 200',
   ]);
 });
+
+test('a request keeps its headers, except credentials and those of the transport', () => {
+  const headers = 'Host: db\r\nAuthorization: a\r\nCookie: b\r\nX-Api-Key: c\r\nIdempotency-Key: k1\r\nIf-Match: 3';
+  const [request] = describeTraffic(
+    [segment({ data: `PUT /a HTTP/1.1\r\n${headers}\r\n\r\n` })],
+    () => httpProtocol,
+    '/',
+  );
+  expect(request!.headers).toEqual({ 'idempotency-key': 'k1', 'if-match': '3' });
+});

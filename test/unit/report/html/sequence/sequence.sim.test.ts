@@ -369,10 +369,25 @@ test("the rows have the timestamps that a variant's code compares, and no others
   expect(stampsIn('dynamo/no-anti-entropy').size).toBe(0);
 });
 
+describe('local steps', () => {
+  test('a power loss is followed by the write that it destroyed', () => {
+    const steps = stepsOf(storedPage('twitter/acknowledged-before-synced'));
+    const loss = steps.findIndex((step) => /loses (an|\d+) unsynced writes? to/.test(step));
+    expect(steps[loss - 1]).toContain('Power lost');
+  });
+
+  test('both transactions take the lock that should exclude one of them', () => {
+    const locks = stepsOf(storedPage('spanner/locks-alike')).filter((step) => / locks \S+/.test(step));
+    expect(locks.length).toBeGreaterThanOrEqual(2);
+  });
+});
+
 describe('the page of a price', () => {
   test.each(['kafka', 'inventory'])("%s has the client's side, and the loss after a redirection", (name) => {
-    const steps = stepsOf(storedPage(`prices/${name}`));
-    const fault = steps.findIndex((step) => /Partition.* c\d is with \S+\. Until/.test(step));
+    const page = storedPage(`prices/${name}`);
+    expect(everyMatch(page, /<g class="(wall|side)">/g)).toEqual(['side', 'side', 'wall']);
+    const steps = stepsOf(page);
+    const fault = steps.findIndex((step) => step.includes('Partition'));
     // The earlier request, its folded messages and its answer.
     expect(fault).toBeGreaterThan(0);
     expect(fault).toBeLessThanOrEqual(3);
