@@ -1,5 +1,6 @@
 import type { FaultInterval } from '../../../history/fault-intervals.ts';
 import type { Invocation } from '../../../history/history.ts';
+import { scalarsOf } from '../../../history/mentions.ts';
 import type { Part } from '../../../history/text/part.ts';
 import { isSweep } from '../../../nemesis/faults/catalogue.ts';
 import { overlaps, type ShownWindow } from '../timeline/layout.ts';
@@ -50,6 +51,32 @@ export function relatedOperations(view: CaseView): readonly Invocation[] {
 /** The related operations whose part in the violation is not evident, since they use none of the keys that it names. */
 export function unrelatedOperations(view: CaseView): readonly Invocation[] {
   return relatedOperations(view).filter((invocation) => !view.wording.keys(invocation).some(view.isCited));
+}
+
+/**
+ * The related operations that share nothing with the cited ones. Shrinking keeps them only because they shift the
+ * timing, or the count of messages that a fault waits for.
+ */
+export function operationsApart(view: CaseView): readonly Invocation[] {
+  const { citations, claim, wording } = view;
+  const cited = citations.cited.flatMap(({ invocation }) => invocation ?? []);
+  // A violation that cites writes and their effects is about single requests, and not about all those on an account.
+  const isAboutRequests =
+    cited.length < citations.cited.length &&
+    cited.every(({ invoke }) => claim?.operations?.[invoke.f]?.access === 'write');
+  const subjectsOf = (invocation: Invocation): readonly string[] => {
+    const keys = wording.keys(invocation);
+    if (!isAboutRequests) return keys;
+    return scalarsOf(invocation.invoke.value).flatMap(({ text }) => (keys.includes(text) ? [] : text));
+  };
+  const subjects = new Set(cited.flatMap(subjectsOf));
+  if (subjects.size === 0) return [];
+  const named = namedIn(view);
+  return relatedOperations(view).filter((invocation) => {
+    const own = subjectsOf(invocation);
+    const isShared = own.some((subject) => subjects.has(subject) || view.isCited(subject));
+    return own.length > 0 && !isShared && !named.has(invocation.invoke.index);
+  });
 }
 
 /** The required faults that are not active during any operation of the story. */

@@ -55,6 +55,7 @@ export function chooseSteps(
     messages: traced.filter(({ step }) => step.type === 'message').length,
     clients,
     where: way.where,
+    route: way.route,
     outages: outagesOf(view),
     cuts: cutsUntil(view, faults, endNanos),
     names: violationNames(view),

@@ -87,9 +87,12 @@ export function Diagram({
           ))}
           {sequence.outages
             .filter(({ node, state }) => nodes.includes(node) && state !== 'cut off')
-            .map(({ node, fromNanos, toNanos }, i) => (
-              <path key={i} class="outage" d={`M${frame.xOf(node)} ${yOf(fromNanos)}V${yOf(toNanos)}`} />
-            ))}
+            .map(({ node, fromNanos, toNanos }, i) => {
+              const [top, bottom] = [yOf(fromNanos), yOf(toNanos)];
+              // A restart between two rows still gets a mark.
+              const extra = top === bottom && top > 0 && top < height ? SIZE.line / 2 : 0;
+              return <path key={i} class="outage" d={`M${frame.xOf(node)} ${top - extra}V${bottom + extra}`} />;
+            })}
           {drawn
             .filter(({ type }) => type === 'invocation')
             .map(({ node, operation }) => {
@@ -237,7 +240,7 @@ function Box({ placed: { row, height, lines }, frame }: Omit<RowProps, 'time'>):
   const width = isFault ? room : Math.min(room, Math.max(...lines.map((line) => widthOf(line, row))) + 14);
   const centre = xs.length === 0 ? frame.width / 2 : (Math.min(...xs) + Math.max(...xs)) / 2;
   const centred = Math.max(frame.gutter, Math.min(centre - width / 2, frame.width - width - 1));
-  const x = Math.round(isFault ? centred : clearOfWalls(centred, width, centre, row, frame));
+  const x = Math.round(isFault ? centred : clearOfWalls(centred, width, [centre], row, frame));
   return (
     <>
       <rect class="box" x={x} y={2} width={width} height={height - 4} rx={row.isFold === true ? 9 : 3} />
@@ -252,13 +255,19 @@ function Box({ placed: { row, height, lines }, frame }: Omit<RowProps, 'time'>):
   );
 }
 
-/** Moves a text sideways so that it stays on the side of a wall where `anchor` is, if there is room. Returns its x. */
-function clearOfWalls(x: number, width: number, anchor: number, { steps }: DiagramRow, frame: Frame): number {
+/** Moves a text sideways so that it stays between the walls around its anchors, if there is room. Returns its x. */
+function clearOfWalls(
+  x: number,
+  width: number,
+  anchors: readonly number[],
+  { steps }: DiagramRow,
+  frame: Frame,
+): number {
   const [{ nanos }] = steps;
   const standing = frame.walls.filter(({ cut }) => cut.fromNanos <= nanos && nanos < cut.toNanos);
   const edges = standing.flatMap((wall) => edgesOf(wall, frame));
-  const from = Math.max(frame.gutter, ...edges.filter((edge) => edge < anchor).map((edge) => edge + 3));
-  const to = Math.min(frame.width, ...edges.filter((edge) => edge >= anchor).map((edge) => edge - 3));
+  const from = Math.max(frame.gutter, ...edges.filter((edge) => edge < Math.min(...anchors)).map((edge) => edge + 3));
+  const to = Math.min(frame.width, ...edges.filter((edge) => edge >= Math.max(...anchors)).map((edge) => edge - 3));
   return edges.length === 0 || to - from < width ? x : Math.round(Math.max(from, Math.min(x, to - width)));
 }
 
@@ -281,7 +290,7 @@ function Arrows({ placed, frame }: Omit<RowProps, 'time'>): VNode {
   };
   const ends = messages.flatMap((step) => [frame.xOf(step.from!), endOf(step, frame)]);
   const labelWidth = Math.max(...lines.map((line) => widthOf(line, row)));
-  const left = clearOfWalls(Math.min(...ends) + 10, labelWidth, Math.max(...ends), row, frame);
+  const left = clearOfWalls(Math.min(...ends) + 10, labelWidth, ends, row, frame);
   const missed = messages.filter((step) => hitOf(step, frame.walls, frame) !== undefined).map(({ node }) => node);
   // Capitals are wider than the estimate, so a label that comes near the edge ends there.
   const fits = lines.every((line) => left + 1.15 * widthOf(line, row) <= frame.width);

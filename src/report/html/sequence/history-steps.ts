@@ -18,8 +18,8 @@ import { NANOS_PER_MICRO } from '../../../support/units.ts';
 import { type CaseView, causesOf, isNeeded, momentText } from '../case/case-view.ts';
 import { citedBy } from '../case/citations.ts';
 import {
-  namedIn,
   oneOfEach,
+  operationsApart,
   relatedOperations,
   requiredFaults,
   uncitedCauses,
@@ -39,15 +39,8 @@ const TOGETHER_NANOS = 100_000_000;
 /** The operations that the diagram follows: those that the violation cites, and those that explain them. */
 export function shownOperations(view: CaseView): readonly Invocation[] {
   const cited = ends(view.citations.cited, MAX.cited).flatMap(({ invocation }) => invocation ?? []);
-  const citedKeys = new Set(cited.flatMap((one) => view.wording.keys(one)));
-  const named = namedIn(view);
-  // An operation on other keys only shifts the timing, or the count of messages that a fault waits for.
-  const isApart = (one: Invocation): boolean => {
-    const keys = view.wording.keys(one);
-    const isElsewhere = keys.length > 0 && !keys.some((key) => citedKeys.has(key) || view.isCited(key));
-    return isElsewhere && citedKeys.size > 0 && !named.has(one.invoke.index);
-  };
-  const related = relatedOperations(view).filter((one) => !isApart(one));
+  const apart = new Set(operationsApart(view));
+  const related = relatedOperations(view).filter((one) => !apart.has(one));
   // Many further operations only set the stage, unless the cited ones are mere symptoms of those on the same keys.
   const isSymptom = uncitedCauses(view).length > 0;
   if (related.length <= (isSymptom ? MAX.related : MAX.stage)) return [...cited, ...related];
@@ -99,9 +92,12 @@ export function operationSteps(view: CaseView, invocation: Invocation): readonly
   const request = wording.request({ ...invocation, outcome: 'info' });
   const whole = wording.operation(invocation);
   const outcome = whole.startsWith(request) ? whole.slice(request.length).trim() || 'done' : whole;
+  const stamps = Object.entries(extra ?? {}).filter(([field]) => /timestamp$/i.test(field));
+  const isAboutStamps = stamps.length > 0 && parts.some(({ kind }) => kind === 'timestamp');
+  const text = isAboutStamps ? `${outcome}, ${extraText(Object.fromEntries(stamps), view.isSimulated)}` : outcome;
   return [
     { ...shared, type: 'invocation', nanos: invoke.time, text: name + request },
-    { ...shared, type: 'completion', nanos: completion.time, text: outcome, isViolation },
+    { ...shared, type: 'completion', nanos: completion.time, text, isViolation },
   ];
 }
 

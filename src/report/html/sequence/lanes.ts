@@ -30,8 +30,8 @@ export interface Lanes {
 }
 
 /** Orders the lifelines by the sides of the partition that matters most to these steps, or else by their roles. */
-export function lanesOf({ cuts, clients }: StepSequence, steps: readonly RunStep[]): Lanes {
-  const nodes = byRole(steps, clients);
+export function lanesOf({ cuts, clients, route = [] }: StepSequence, steps: readonly RunStep[]): Lanes {
+  const nodes = alongRoute(byRole(steps, clients), route, steps, clients);
   const lossesAt = (cut: Cut): number => steps.filter((step) => isStoppedBy(cut, step)).length;
   const drawn = cuts.filter((cut) => (cut.isShown || lossesAt(cut) > 0) && nodes.some((node) => touches(cut, node)));
   // The sort is stable, so of equals the last one wins, which is nearest to the violation.
@@ -74,6 +74,25 @@ function byRole(steps: readonly RunStep[], clients: readonly string[]): readonly
   return nodes.toSorted((a, b) => rankOf(a) - rankOf(b) || compareNodes(a, b));
 }
 
+/** Puts the servers of a route in its order, with the clients of its last server after them. */
+function alongRoute(
+  nodes: readonly string[],
+  route: readonly string[],
+  steps: readonly RunStep[],
+  clients: readonly string[],
+): readonly string[] {
+  if (route.length === 0) return nodes;
+  const rankOf = (node: string): number => {
+    if (clients.includes(node)) return firstAsked(node, steps) === route.at(-1) ? route.length : -2;
+    return route.indexOf(node);
+  };
+  return nodes.toSorted((a, b) => rankOf(a) - rankOf(b));
+}
+
+function firstAsked(client: string, steps: readonly RunStep[]): string {
+  return steps.find(({ from }) => from === client)?.node ?? '';
+}
+
 /** If all steps are on one side, a server of the other side gets a lifeline too, so that there is a wall to draw. */
 function withFarSide(cut: Cut, nodes: readonly string[], clients: readonly string[]): readonly string[] {
   const beyond = membersOf(cut).filter((other) => nodes.some((node) => separates(cut, node, other)));
@@ -100,8 +119,9 @@ function sidesOf(cut: Cut, nodes: readonly string[], steps: readonly RunStep[], 
     const links = linksOf(lanes[0]!);
     const servers = members.filter((node) => !clients.includes(node) && linksOf(node) === links);
     // Clients stand on the outside, so that their requests stay clear of the wall.
-    const clientsLast = lanes.toSorted((a, b) => Number(clients.includes(a)) - Number(clients.includes(b)));
-    sides.push({ lanes: sides.length === 0 ? lanes : clientsLast, servers });
+    const outwards = sides.length === 0 ? -1 : 1;
+    lanes.sort((a, b) => outwards * (Number(clients.includes(a)) - Number(clients.includes(b))));
+    sides.push({ lanes, servers });
   }
   return sides;
 }
@@ -118,7 +138,7 @@ function inOrder(
   const neutral = nodes.filter((node) => !first.includes(node) && !rest.includes(node));
   const placeOf = (node: string): 'left' | 'between' | 'right' => {
     if (!clients.includes(node)) return 'between';
-    return rest.includes(steps.find(({ from }) => from === node)?.node ?? '') ? 'right' : 'left';
+    return rest.includes(firstAsked(node, steps)) ? 'right' : 'left';
   };
   const { left = [], between = [], right = [] } = Object.groupBy(neutral, placeOf);
   return [...left, ...first, ...between, ...rest, ...right];

@@ -58,7 +58,7 @@ export function wayOf(view: CaseView, traced: readonly TracedStep[]): Way {
   const { steps, where, arrivals } = overRoute(traced, route, fromNanos, toNanos);
   const holders = source === writer ? [[source, fromNanos] as const, ...arrivals] : [];
   const unwritten = holders.flatMap(([host, nanos]) => notYetWritten(view, traced, host, nanos, toNanos));
-  return { steps: [...onDisk.steps, ...steps, ...unwritten], where: onDisk.where ?? where };
+  return { steps: [...onDisk.steps, ...steps, ...unwritten], where: onDisk.where ?? where, route };
 }
 
 /** The time at which a write and all writes that began before its end were over. */

@@ -7,7 +7,7 @@ import { scalarsOf } from '../../../history/mentions.ts';
 import { disagreementIn, ELECTED } from '../../../history/observations.ts';
 import { NANOS_PER_MICRO } from '../../../support/units.ts';
 import type { CaseView } from '../case/case-view.ts';
-import { namedIn } from '../case/relevant.ts';
+import { namedIn, operationsApart } from '../case/relevant.ts';
 import { lastObservation, shownObservations } from './history-steps.ts';
 import { nodesIn, type RunStep } from './step.ts';
 import { contentJson, KEEP_ALIVE, type TracedStep } from './traced-steps.ts';
@@ -190,8 +190,10 @@ function subjects(
   const hasKeyStory = all.some(isOnKey);
   const isCrossing = crossings(all, main);
   const headlined = namedIn(view, view.witness?.anomaly.headline?.parts ?? []);
+  const apart = operationsApart(view);
   const subjectOf = (one: TracedStep): number => {
     const { nanos, fate } = one.step;
+    if (causeOf(one.step, apart) !== undefined) return 0;
     const cause = causeOf(one.step, operations);
     if (one.message?.kind === KEEP_ALIVE || (cause === undefined && one.connection?.change !== undefined)) return 0;
     if (cause !== undefined && (isOnKey(one) || isCrossing(one))) return headlined.has(cause.invoke.index) ? 3 : 2;

@@ -10,7 +10,7 @@ const LIMITS = {
 };
 
 /** The steps that the diagram must have. */
-export interface Way extends Pick<StepSequence, 'where'> {
+export interface Way extends Pick<StepSequence, 'where' | 'route'> {
   /** Steps of the trace, and notes on what did not happen. */
   readonly steps: readonly TracedStep[];
 }

@@ -83,6 +83,8 @@ export interface StepSequence {
   readonly leaders: readonly string[];
   readonly outages: readonly Downtime[];
   readonly cuts: readonly Cut[];
+  /** The servers through which a missing value should have passed, in that order. */
+  readonly route?: readonly string[] | undefined;
   /** The keys, ids and values of the violation. Labels prefer them. */
   readonly names: readonly string[];
   /** The fields of timestamps that a variant's code reads. Labels always have them. */

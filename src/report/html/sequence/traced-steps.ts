@@ -192,7 +192,7 @@ function contentOf(message: TracedMessage): Pick<RunStep, 'text' | 'json'> {
   const [, head = '', tail] = JSON_TAIL.exec(text) ?? (message.name === undefined ? null : PACKET.exec(text)) ?? [];
   if (tail === undefined)
     return { text: calls?.length === 1 ? briefSql(calls[0]!) : text.replace(/^SELECT 0$/, 'no rows') };
-  const name = [head.trim(), message.name ?? JSON_TYPE.exec(tail)?.[1]].filter(Boolean).join(' ');
+  const name = [head.replace(/\[$/, '').trim(), message.name ?? JSON_TYPE.exec(tail)?.[1]].filter(Boolean).join(' ');
   try {
     return { text: name, json: JSON.stringify(JSON.parse(tail)) };
   } catch {

@@ -79,9 +79,10 @@ export function SideNames({ sides, columns }: { readonly sides: readonly Side[];
 }
 
 /** What the caption says about the walls. */
-export function wallRemarks(walls: readonly Wall[]): readonly string[] {
+export function wallRemarks(walls: readonly Wall[], steps: readonly RunStep[]): readonly string[] {
   const remarks = [
-    [walls.length > 0, 'wall: partition; ○ where a lost message was going'],
+    [walls.length > 0, 'wall: partition'],
+    [walls.some(({ cut }) => steps.some((step) => isStoppedBy(cut, step))), '○ where a lost message was going'],
     [walls.some(({ passes }) => passes !== undefined), 'its arrows: the direction that still works'],
     [walls.some(({ isPartial }) => isPartial), 'broken wall: some links across it work'],
     [walls.some(({ isWide }) => isWide), 'nodes inside a wall reach both sides'],
