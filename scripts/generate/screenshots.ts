@@ -13,7 +13,8 @@ const MAX_BYTES = 600_000;
 /** Each image shows a page that the command wrote, from the top of one element to the bottom of another. */
 const SHOTS = [
   { image: 'index', page: /^index/, from: 'header', to: 'table.systems' },
-  { image: 'case', page: /^case-stripe-/, from: 'h1', to: '#story' },
+  { image: 'case', page: /^case-stripe-check-then-set-key/, from: 'h1', to: '#story' },
+  { image: 'partition', page: /^case-dynamo\+/, from: 'h1', to: '#story' },
   { image: 'figure-8', page: /^case-my-raft-/, from: 'h1', to: '#story' },
   { image: 'race', page: /^case-payments-/, from: 'h1', to: '#story' },
   { image: 'order', page: /case-synod-.*html$/, from: '#linearization', to: '[aria-labelledby=linearization]' },

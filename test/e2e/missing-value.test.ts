@@ -49,9 +49,11 @@ test('a page follows a value to the relay that went down before it had written o
     await runScenario(fixture('relay'), [add('c1', 41), crash, { ...add('c2', 42), after: '1s' }], '--no-shrink'),
   );
   const story = stepsOf(page).join('\n');
-  expect(diagramOf(page)).toContain('Steps of c1, n1, hub, n2 and c');
+  expect(diagramOf(page)).toMatch(/Steps of c1, n1, hub, n2\W+(and )?c/);
   expect(story).toContain('n1 to hub: GET /n1/41');
-  expect(story).toMatch(/hub: had written nothing to its disk in the \S+ ms before it went down/);
+  expect(story).toMatch(
+    /Process killed on hub.*\nhub: had written nothing to its disk in the \S+ ms before it went down/,
+  );
   expect(story).toMatch(/n1: sends hub .*\n(.*\n)*hub: sends n2 /);
 });
 

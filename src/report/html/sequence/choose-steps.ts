@@ -50,7 +50,10 @@ export function chooseSteps(
   const traced = [...new Set([...recorded, ...way.steps])];
   const disturbed = traced.flatMap(({ step, message }) => (step.fate === undefined ? [] : (message!.label ?? [])));
   const needed = new Set(findNeeded([...new Set(disturbed)]));
-  const [faults, groups] = [shownFaults(view), electionsOf(view)];
+  // A note on the way that follows a fault at once is about that fault.
+  const noted = view.faults.filter(({ fromNanos }) => way.steps.some(({ step }) => step.nanos === fromNanos + 1));
+  const faults = [...new Set([...shownFaults(view), ...noted])];
+  const groups = electionsOf(view);
   const shared = {
     messages: traced.filter(({ step }) => step.type === 'message').length,
     clients,
