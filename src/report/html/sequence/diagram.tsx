@@ -9,11 +9,11 @@ import { type Columns, edgesOf, hitOf, SideNames, SIDES_HEIGHT, WallView } from 
 
 /** In pixels. The width of a character is an estimate, since the font is the reader's. */
 const SIZE = { width: 1170, character: 6.7, line: 15, arrow: 24, head: 22, maxSpacing: 240 };
-/** Below this width, lifelines move closer together, their names take turns in two lines, and labels wrap. */
+/** Below this width, lifelines move closer together, their names take turns in several lines, and labels wrap. */
 const NARROW = 700;
 const LAYOUTS = {
   wide: { gutter: 70, margin: 60, minSpacing: 84, nameLines: 1 },
-  narrow: { gutter: 50, margin: 16, minSpacing: 22, nameLines: 2 },
+  narrow: { gutter: 50, margin: 16, minSpacing: 22, nameLines: 4 },
 };
 const NOTE = { characters: 90, minCharacters: 20, lines: 3, narrowLines: 7 };
 const COLOURS = 6;
@@ -121,7 +121,7 @@ function frameOf({ nodes, walls }: Lanes, steps: readonly RunStep[], room: numbe
     width: Math.max(room, left + gaps * spacing + margin),
     gutter,
     spacing,
-    nameLines: spacing >= Math.floor(longest) ? 1 : nameLines,
+    nameLines: Math.max(1, Math.min(nameLines, Math.ceil(Math.floor(longest) / spacing))),
     walls,
     xOf: (node) => left + nodes.indexOf(node) * spacing,
     colourOf: (operation) => (operations.includes(operation) ? `hue-${operations.indexOf(operation) % COLOURS}` : ''),

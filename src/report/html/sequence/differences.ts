@@ -52,7 +52,11 @@ function leavesOf({ headers = {}, json }: RunStep): ReadonlyMap<string, Leaf> {
     if (isClockReading(value) || field.endsWith('Micros')) return;
     if (Array.isArray(value)) value.forEach((item, i) => visit(item, `${path}.${i}`, field));
     else if (isFields(value)) for (const [key, item] of Object.entries(value)) visit(item, `${path}.${key}`, key);
-    else if (value !== null) leaves.set(path, { prefix: field && `${counterWords(field)} `, text: String(value) });
+    else if (value !== null)
+      leaves.set(path, {
+        prefix: field && `${counterWords(field)} `,
+        text: typeof value === 'string' ? value : JSON.stringify(value),
+      });
   };
   if (json !== undefined) visit(JSON.parse(json), '', '');
   return leaves;
