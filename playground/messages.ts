@@ -37,7 +37,7 @@ export interface HistoryFields {
 }
 
 export type WorkerMessage =
-  | { readonly kind: 'ready'; readonly catalog: Choices }
+  | { readonly kind: 'ready'; readonly catalogue: Choices }
   | { readonly kind: 'progress'; readonly progress: JobProgress }
   | Answer;
 

@@ -1,5 +1,5 @@
 // Histories with few distinct values and many timeouts, as Jepsen records them.
-import type { SpecName } from '../../src/checkers/linearizability/specs/catalog.ts';
+import type { SpecName } from '../../src/checkers/linearizability/specs/catalogue.ts';
 import type { Columns } from '../../src/history/columns.ts';
 import { generate, type Load, registers, texts } from './histories.ts';
 

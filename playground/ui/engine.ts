@@ -77,7 +77,7 @@ export class Engine {
     if (message.kind === 'progress') return this.#report(message.progress);
     if (message.kind === 'ready') {
       this.#isReady = true;
-      this.#onChoices(message.catalog);
+      this.#onChoices(message.catalogue);
       return this.#post();
     }
     this.#job = undefined;

@@ -36,8 +36,8 @@ export async function checkFile(
   systems: readonly System[],
   report: (progress: JobProgress) => void,
 ): Promise<Answer> {
-  const catalog = { systems, defaults: [], variants: new Map(), modules: [] };
-  const load = () => Promise.resolve(catalog);
+  const catalogue = { systems, defaults: [], variants: new Map(), modules: [] };
+  const load = () => Promise.resolve(catalogue);
   const prepare = (flags: CheckOptions) => prepareJob(file.name, flags, load);
   const open = (encoding: string | undefined) => openChunks(chunksOf(file, report), encoding);
   const readings = new FileReadings({ open, prepare });

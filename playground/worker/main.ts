@@ -2,7 +2,7 @@
 import { systems } from 'capcheck/systems';
 import { describeHalves } from '../../src/checkers/core/claims/halves.ts';
 import { isolationLevels } from '../../src/checkers/isolation/level.ts';
-import { specNames } from '../../src/checkers/linearizability/specs/catalog.ts';
+import { specNames } from '../../src/checkers/linearizability/specs/catalogue.ts';
 import { EXTERNAL_CONSISTENCY } from '../../src/checkers/timestamps/external-consistency.ts';
 import { DEFAULT_OPERATIONS } from '../../src/definition/plan.ts';
 import { listSettings } from '../../src/definition/systems/designs.ts';
@@ -56,7 +56,7 @@ function choiceOf(system: System): SystemChoice {
 addEventListener('message', ({ data }: MessageEvent<Job>) => void answer(data));
 send({
   kind: 'ready',
-  catalog: {
+  catalogue: {
     systems: systems.map(choiceOf),
     specs: specNames,
     levels: [EXTERNAL_CONSISTENCY.name, ...isolationLevels],

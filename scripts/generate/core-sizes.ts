@@ -1,6 +1,6 @@
 // Prints a table of counterexample sizes for random violations.
 // Run: npx tsx scripts/generate/core-sizes.ts [violations of each object] [part of an object's name]
-import { specOf } from '../../src/checkers/linearizability/specs/catalog.ts';
+import { specOf } from '../../src/checkers/linearizability/specs/catalogue.ts';
 import { coreSizesOf } from '../../test/helpers/linearizability/core-sizes.ts';
 import { subjects } from '../../test/helpers/linearizability/subjects.ts';
 

@@ -15,16 +15,16 @@ const EMPTY: Readonly<Record<string, string>> = {
   SIMULATED_STORES: 'const SIMULATED_STORES = new Map();',
   STORE_NAMES: 'const STORE_NAMES = [];',
   SERVICE_ENTRIES: 'const SERVICE_ENTRIES = { shared: [], standalone: [], commonJs: [] };',
-  loadCatalog: `import { catalogOf as loadCatalog } from '../../definition/catalog.ts';`,
+  loadCatalogue: `import { catalogueOf as loadCatalogue } from '../../definition/catalogue.ts';`,
 };
-const CATALOG = `import('../../definition/catalog.ts').then(({ catalogOf }) => ({ loadCatalog: catalogOf }))`;
+const CATALOGUE = `import('../../definition/catalogue.ts').then(({ catalogueOf }) => ({ loadCatalogue: catalogueOf }))`;
 
 function withoutServices(code: string): string {
   return code
     .replaceAll(STATEMENT, (statement) =>
       statement.startsWith('import') ? (statement.match(/\w+/g) ?? []).map((name) => EMPTY[name] ?? '').join('') : '',
     )
-    .replaceAll(DYNAMIC_IMPORT, (_, path) => (path === 'load-catalog.ts' ? CATALOG : 'undefined'));
+    .replaceAll(DYNAMIC_IMPORT, (_, path) => (path === 'load-catalogue.ts' ? CATALOGUE : 'undefined'));
 }
 
 const folder = mkdtempSync(join(tmpdir(), 'capcheck-harness-'));

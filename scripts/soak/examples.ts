@@ -19,7 +19,7 @@ const MAX_GROWTH = 1.25;
 const capcheck = (await import(pathToFileURL('dist/api/unstable/search.js').href)) as typeof Capcheck;
 
 async function load(file: string) {
-  const system = (await capcheck.loadCatalog([file])).systems[0]!;
+  const system = (await capcheck.loadCatalogue([file])).systems[0]!;
   const run = (seed: number) => capcheck.simulatePlan(system, capcheck.drawPlan(system, { ...system.defaults, seed }));
   return { system, run };
 }

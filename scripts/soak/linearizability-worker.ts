@@ -1,4 +1,4 @@
-import { specOf } from '../../src/checkers/linearizability/specs/catalog.ts';
+import { specOf } from '../../src/checkers/linearizability/specs/catalogue.ts';
 import {
   compareWithBruteForce,
   DifferenceError,

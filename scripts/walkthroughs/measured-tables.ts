@@ -19,7 +19,7 @@ import { type Setting, subjectKey } from '../../src/search/plans/setting.ts';
 const START = '<!-- Written by `npm run measure`. -->';
 const END = '<!-- End of the measurements. -->';
 
-function catalogOf(system: System): Parameters<typeof chooseSettings>[0] {
+function catalogueOf(system: System): Parameters<typeof chooseSettings>[0] {
   return { systems: [system], defaults: [system], variants: new Map(), modules: [] };
 }
 
@@ -37,7 +37,7 @@ export function performExperiment(
   experiment: DesignExperiment,
   firstSeed: number,
 ): readonly ExperimentSide[] {
-  const settings = settingsOfExperiment(catalogOf(system), system, experiment);
+  const settings = settingsOfExperiment(catalogueOf(system), system, experiment);
   const runs = Map.groupBy(perform(system, settings, firstSeed, experiment.runs ?? EXPERIMENT_RUNS), subjectKey);
   return sidesOf(system, experiment).map((side) => ({ ...side, runs: runs.get(subjectKey(side.subject))! }));
 }
@@ -45,7 +45,7 @@ export function performExperiment(
 /** From the faults of a comparison, which give each situation enough requests. */
 export function profileTable(system: System): string {
   const settings = ['none', 'long-partition', 'everything'].flatMap((faults) =>
-    chooseSettings(catalogOf(system), [system.name], { faults }),
+    chooseSettings(catalogueOf(system), [system.name], { faults }),
   );
   const score = scoreRuns(perform(system, settings, 1, EXPERIMENT_RUNS));
   const summary = summarizeClaim(system.claim, score, judgeScore(system.claim, score, { isNarrowed: true }));

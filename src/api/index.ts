@@ -218,7 +218,7 @@ export type { IsolationLevel } from '../checkers/isolation/level.ts';
 export type { TransactionCheckOptions } from '../checkers/isolation/transaction-guarantee.ts';
 export type { BudgetOptions } from '../checkers/linearizability/budgets.ts';
 export type { RejectionOptions } from '../checkers/linearizability/rejections.ts';
-export type { SpecName } from '../checkers/linearizability/specs/catalog.ts';
+export type { SpecName } from '../checkers/linearizability/specs/catalogue.ts';
 export type { ProgressOptions } from '../checkers/progress/fault-windows.ts';
 export type { SessionGuarantee } from '../checkers/sessions/check-session-guarantees.ts';
 export type { Capabilities } from '../definition/systems/capabilities.ts';

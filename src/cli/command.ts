@@ -1,6 +1,6 @@
 import type { System } from '../definition/systems/system.ts';
 import type { Terminal } from '../report/terminal.ts';
-import type { LoadCatalog } from './options/load-systems.ts';
+import type { LoadCatalogue } from './options/load-systems.ts';
 import type { Flags, OptionName, TypedFlags } from './options/table.ts';
 
 /** One use of a command. */
@@ -12,7 +12,7 @@ export interface CommandInput<Defaulted extends OptionName = never> {
   readonly slowFlags: Flags;
   /** The flags that were given, as they were typed. */
   readonly given: TypedFlags;
-  readonly load: LoadCatalog;
+  readonly load: LoadCatalogue;
   readonly terminal: Terminal;
 }
 

@@ -3,7 +3,7 @@ import type { Guarantee, HistoryFile } from '../checkers/core/guarantee.ts';
 import { type IncrementalCheck, overriding } from '../checkers/core/online/incremental-check.ts';
 import { adviceOnName } from '../checkers/core/operations/names.ts';
 import type { Verdict } from '../checkers/core/verdict.ts';
-import { specsWith } from '../checkers/linearizability/specs/catalog.ts';
+import { specsWith } from '../checkers/linearizability/specs/catalogue.ts';
 import { assume } from '../history/assumption.ts';
 import { History } from '../history/history.ts';
 import { HistoryError, show } from '../history/history-error.ts';

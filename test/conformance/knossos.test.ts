@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { checkLinearizability } from '../../src/checkers/linearizability/check-linearizability.ts';
 import type { Spec } from '../../src/checkers/linearizability/spec.ts';
-import { type SpecName, specOf } from '../../src/checkers/linearizability/specs/catalog.ts';
+import { type SpecName, specOf } from '../../src/checkers/linearizability/specs/catalogue.ts';
 import { readHistory } from '../../src/history/read.ts';
 import { findCorpus } from '../helpers/corpora.ts';
 import { expectedVerdict } from '../helpers/linearizability/labelled-histories.ts';

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { checkLinearizability } from '../../src/checkers/linearizability/check-linearizability.ts';
 import type { Spec } from '../../src/checkers/linearizability/spec.ts';
-import { specOf } from '../../src/checkers/linearizability/specs/catalog.ts';
+import { specOf } from '../../src/checkers/linearizability/specs/catalogue.ts';
 import { expectedVerdict } from '../helpers/linearizability/labelled-histories.ts';
 import { faultOfProof } from '../helpers/linearizability/validate-certificate.ts';
 import { readHistory } from '../../src/history/read.ts';

@@ -9,8 +9,8 @@ import { temporaryFolder } from '../helpers/temporary-folder.ts';
 /** Runs code in a process, which ends the threads. `check(name, seed)` simulates a test of the fixture. */
 async function evaluate(fixture: string, body: string): Promise<unknown> {
   const program = `
-    import { drawPlan, loadCatalog, shrinkPlan, signatureOf, simulatePlan } from 'capcheck/unstable/search';
-    const { systems } = await loadCatalog(['test/fixtures/services/domain/${fixture}.ts']);
+    import { drawPlan, loadCatalogue, shrinkPlan, signatureOf, simulatePlan } from 'capcheck/unstable/search';
+    const { systems } = await loadCatalogue(['test/fixtures/services/domain/${fixture}.ts']);
     const check = (name, seed) => {
       const system = systems.find((one) => one.name === name);
       const { run, result: { claimResult } } = simulatePlan(system, drawPlan(system, { ...system.defaults, seed }));

@@ -4,8 +4,8 @@ import { expect, test } from 'vitest';
 
 // The command would add a preflight run, traces and pages, which cost more than the search. A process ends the threads.
 const PROGRAM = `
-  import { drawPlan, loadCatalog, simulatePlan, signatureOf } from 'capcheck/unstable/search';
-  const [buggy, fixed] = (await loadCatalog(process.argv.slice(1))).systems;
+  import { drawPlan, loadCatalogue, simulatePlan, signatureOf } from 'capcheck/unstable/search';
+  const [buggy, fixed] = (await loadCatalogue(process.argv.slice(1))).systems;
   for (let seed = 1; seed <= 100; seed++) {
     const plan = drawPlan(buggy, { ...buggy.defaults, seed });
     const signature = signatureOf(simulatePlan(buggy, plan).result.claimResult, buggy, null);

@@ -1,5 +1,5 @@
 // The search API for the bundled systems, which it finds by the name in a request or a plan.
-import type { Catalog } from '../../src/definition/catalog.ts';
+import type { Catalogue } from '../../src/definition/catalogue.ts';
 import type { Plan } from '../../src/definition/plan.ts';
 import type { Run, SimulateOptions } from '../../src/definition/run.ts';
 import * as lookUp from '../../src/definition/systems/look-up.ts';
@@ -14,7 +14,7 @@ import * as run from '../../src/search/plans/run-plan.ts';
 export const BUNDLED_MODULE = new URL('../../src/models/index.ts', import.meta.url);
 export const ALL_SYSTEMS = systems;
 export const SYSTEMS = systems.filter(({ runsByDefault }) => runsByDefault !== false);
-export const CATALOG: Catalog = { systems, defaults: SYSTEMS, variants: new Map(), modules: [BUNDLED_MODULE.href] };
+export const CATALOGUE: Catalogue = { systems, defaults: SYSTEMS, variants: new Map(), modules: [BUNDLED_MODULE.href] };
 export const SCENARIOS = [...new Set(systems.flatMap(lookUp.incidentsOf))];
 
 export function systemNamed(name: string): System {

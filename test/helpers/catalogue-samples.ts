@@ -1,5 +1,5 @@
 // A valid history for each workload and spec, in which every value matters: whatever is written is also read.
-import type { SpecName } from '../../src/checkers/linearizability/specs/catalog.ts';
+import type { SpecName } from '../../src/checkers/linearizability/specs/catalogue.ts';
 import type { CheckOptions } from '../../src/cli/check/check-options.ts';
 import type { OperationRecord } from '../../src/history/read.ts';
 import type { WorkloadOptions } from '../../src/workloads/catalogue/catalogue.ts';

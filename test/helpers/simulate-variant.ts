@@ -53,10 +53,10 @@ export async function simulateVariant(
       signal: context.signal,
     };
     const systems = [systemInThisThread(deployment)];
-    const catalog = { systems, defaults: systems, variants: new Map(), modules: [] };
-    const head = composeHead(catalog, chooseSettings(catalog, [], plan, seed), { first: seed, last: seed });
+    const catalogue = { systems, defaults: systems, variants: new Map(), modules: [] };
+    const head = composeHead(catalogue, chooseSettings(catalogue, [], plan, seed), { first: seed, last: seed });
     const options = { shrink: false, out: temporaryFolder(context.onTestFinished) };
-    const finished = await performRuns(catalog, new MemoryResults(head), options, terminal);
+    const finished = await performRuns(catalogue, new MemoryResults(head), options, terminal);
     const { code } = await finish(finished, [{ name: 'console', file: undefined, isVerbose: false }], terminal);
     return `${output}exit ${code}`;
   } finally {

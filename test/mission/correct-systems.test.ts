@@ -1,6 +1,6 @@
 import { describe, test } from 'vitest';
 import { chooseSettings } from '../../src/search/campaign/choose-settings.ts';
-import { CATALOG, drawPlan, SYSTEMS } from '../helpers/bundled.ts';
+import { CATALOGUE, drawPlan, SYSTEMS } from '../helpers/bundled.ts';
 import { expectRun, keepsClaim } from '../helpers/expect-run.ts';
 import { seeds } from '../helpers/seeds.ts';
 
@@ -14,7 +14,7 @@ describe.each(SYSTEMS)('$name keeps every guarantee', ({ name: system }) => {
 
   // A mix of all faults seldom repeats one kind often enough to find a bug in the recovery from it.
   test('under each preset of its default search', () => {
-    for (const setting of chooseSettings(CATALOG, [system], {}))
+    for (const setting of chooseSettings(CATALOGUE, [system], {}))
       for (const seed of seeds(1)) expectRun(drawPlan({ ...setting, seed }), keepsClaim);
   });
 });

@@ -13,7 +13,7 @@ import { LinearizationSearch } from '../../src/checkers/linearizability/search/s
 import type { Problem } from '../../src/checkers/linearizability/search/problem.ts';
 import { ReturnOrder } from '../../src/checkers/linearizability/search/timeline.ts';
 import type { Spec } from '../../src/checkers/linearizability/spec.ts';
-import { specOf } from '../../src/checkers/linearizability/specs/catalog.ts';
+import { specOf } from '../../src/checkers/linearizability/specs/catalogue.ts';
 import { columnsOf } from '../../src/history/columns.ts';
 import type { History } from '../../src/history/history.ts';
 import { hasOrder } from '../helpers/linearizability/brute-force.ts';

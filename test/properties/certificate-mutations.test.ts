@@ -3,7 +3,7 @@ import type { Holds, Violated } from '../../src/checkers/core/verdict.ts';
 import type { Core, CoreOperation } from '../../src/checkers/linearizability/certificate.ts';
 import { checkLinearizability } from '../../src/checkers/linearizability/check-linearizability.ts';
 import type { Call, Spec } from '../../src/checkers/linearizability/spec.ts';
-import { specOf } from '../../src/checkers/linearizability/specs/catalog.ts';
+import { specOf } from '../../src/checkers/linearizability/specs/catalogue.ts';
 import { canonicalText } from '../../src/history/canonical.ts';
 import { shapeOf } from '../helpers/linearizability/compare-with-brute-force.ts';
 import { randomHistory } from '../helpers/linearizability/random-history.ts';

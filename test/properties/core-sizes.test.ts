@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { specOf } from '../../src/checkers/linearizability/specs/catalog.ts';
+import { specOf } from '../../src/checkers/linearizability/specs/catalogue.ts';
 import { coreSizesOf } from '../helpers/linearizability/core-sizes.ts';
 import { subjects } from '../helpers/linearizability/subjects.ts';
 import { scaled } from '../helpers/scale.ts';

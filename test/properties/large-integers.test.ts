@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Verdict } from '../../src/checkers/core/verdict.ts';
 import { checkLinearizability } from '../../src/checkers/linearizability/check-linearizability.ts';
-import type { SpecName } from '../../src/checkers/linearizability/specs/catalog.ts';
+import type { SpecName } from '../../src/checkers/linearizability/specs/catalogue.ts';
 import { shapeOf } from '../helpers/linearizability/compare-with-brute-force.ts';
 import { randomHistory } from '../helpers/linearizability/random-history.ts';
 import { subjects } from '../helpers/linearizability/subjects.ts';

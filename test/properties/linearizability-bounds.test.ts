@@ -4,7 +4,7 @@ import { NONE } from '../../src/checkers/linearizability/call-table.ts';
 import { checkLinearizability } from '../../src/checkers/linearizability/check-linearizability.ts';
 import { partitionCalls } from '../../src/checkers/linearizability/partition.ts';
 import type { Spec } from '../../src/checkers/linearizability/spec.ts';
-import { specOf } from '../../src/checkers/linearizability/specs/catalog.ts';
+import { specOf } from '../../src/checkers/linearizability/specs/catalogue.ts';
 import { withExtraOperations } from '../../src/checkers/linearizability/specs/extra-operations.ts';
 import { columnsOf } from '../../src/history/columns.ts';
 import { hasOrder } from '../helpers/linearizability/brute-force.ts';

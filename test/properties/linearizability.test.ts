@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { checkLinearizability } from '../../src/checkers/linearizability/check-linearizability.ts';
 import type { Spec } from '../../src/checkers/linearizability/spec.ts';
-import { type SpecName, specNames, specOf } from '../../src/checkers/linearizability/specs/catalog.ts';
+import { type SpecName, specNames, specOf } from '../../src/checkers/linearizability/specs/catalogue.ts';
 import { withExtraOperations } from '../../src/checkers/linearizability/specs/extra-operations.ts';
 import { compareWithBruteForce, shapeOf } from '../helpers/linearizability/compare-with-brute-force.ts';
 import { randomHistory, type Subject } from '../helpers/linearizability/random-history.ts';

@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { checkGuarantees } from '../../src/checkers/core/claims/check-claim.ts';
 import { OperationMonitor } from '../../src/checkers/core/online/monitor.ts';
-import { specNames } from '../../src/checkers/linearizability/specs/catalog.ts';
+import { specNames } from '../../src/checkers/linearizability/specs/catalogue.ts';
 import type { CheckOptions } from '../../src/cli/check/check-options.ts';
 import { chooseCheck } from '../../src/cli/check/choose-check.ts';
 import type { History } from '../../src/history/history.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { partitionCalls } from '../../src/checkers/linearizability/partition.ts';
-import { specOf } from '../../src/checkers/linearizability/specs/catalog.ts';
+import { specOf } from '../../src/checkers/linearizability/specs/catalogue.ts';
 import { ValueNumbers } from '../../src/checkers/linearizability/call-table.ts';
 import { canonicalText } from '../../src/history/canonical.ts';
 import { hasOrder } from '../helpers/linearizability/brute-force.ts';

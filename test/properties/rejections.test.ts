@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { checkLinearizability } from '../../src/checkers/linearizability/check-linearizability.ts';
 import { checkWithPorcupine } from '../../src/checkers/linearizability/second-opinion.ts';
 import type { Spec } from '../../src/checkers/linearizability/spec.ts';
-import { type SpecName, specOf } from '../../src/checkers/linearizability/specs/catalog.ts';
+import { type SpecName, specOf } from '../../src/checkers/linearizability/specs/catalogue.ts';
 import { History } from '../../src/history/history.ts';
 import { hasOrder } from '../helpers/linearizability/brute-force.ts';
 import { shapeOf } from '../helpers/linearizability/compare-with-brute-force.ts';

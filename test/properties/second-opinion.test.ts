@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { checkLinearizability } from '../../src/checkers/linearizability/check-linearizability.ts';
 import { checkWithPorcupine } from '../../src/checkers/linearizability/second-opinion.ts';
-import { specOf } from '../../src/checkers/linearizability/specs/catalog.ts';
+import { specOf } from '../../src/checkers/linearizability/specs/catalogue.ts';
 import { shapeOf } from '../helpers/linearizability/compare-with-brute-force.ts';
 import { randomHistory } from '../helpers/linearizability/random-history.ts';
 import { subjects } from '../helpers/linearizability/subjects.ts';

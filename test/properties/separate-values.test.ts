@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { checkLinearizability } from '../../src/checkers/linearizability/check-linearizability.ts';
 import type { Call, SeparateValues, Spec } from '../../src/checkers/linearizability/spec.ts';
-import { specOf } from '../../src/checkers/linearizability/specs/catalog.ts';
+import { specOf } from '../../src/checkers/linearizability/specs/catalogue.ts';
 import { canonicalText } from '../../src/history/canonical.ts';
 import { shapeOf } from '../helpers/linearizability/compare-with-brute-force.ts';
 import { randomHistory } from '../helpers/linearizability/random-history.ts';

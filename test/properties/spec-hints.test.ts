@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { checkLinearizability, createMonitor, type History, type Spec, type Verdict } from '../../src/api/index.ts';
 import { checkWithPorcupine } from '../../src/checkers/linearizability/second-opinion.ts';
 import type { Call } from '../../src/checkers/linearizability/spec.ts';
-import { specOf } from '../../src/checkers/linearizability/specs/catalog.ts';
+import { specOf } from '../../src/checkers/linearizability/specs/catalogue.ts';
 import type { TimedCall } from '../helpers/linearizability/brute-force.ts';
 import { shapeOf } from '../helpers/linearizability/compare-with-brute-force.ts';
 import { Random } from '../helpers/linearizability/random.ts';

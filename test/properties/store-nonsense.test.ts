@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { checkGuarantees } from '../../src/checkers/core/claims/check-claim.ts';
 import { createMonitor } from '../../src/checkers/core/online/monitor.ts';
-import { specNames } from '../../src/checkers/linearizability/specs/catalog.ts';
+import { specNames } from '../../src/checkers/linearizability/specs/catalogue.ts';
 import type { CheckOptions } from '../../src/cli/check/check-options.ts';
 import { chooseCheck } from '../../src/cli/check/choose-check.ts';
 import { sameValue } from '../../src/history/canonical.ts';

@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import type { TacticName } from '../../src/nemesis/ambush/scene.ts';
 import { drawPlan } from '../../src/search/plans/draw-plan.ts';
 import { simulate, simulatePlan } from '../../src/search/plans/run-plan.ts';
-import { loadCatalog } from '../../src/services/load-catalog.ts';
+import { loadCatalogue } from '../../src/services/load-catalogue.ts';
 
 describe.each<[TacticName, string, string]>([
   ['quick-restarts', 'vr', 'forgotten-view-change'],
@@ -11,7 +11,7 @@ describe.each<[TacticName, string, string]>([
   ['thin-quorums', 'mongodb', 'position-without-term'],
 ])('%s', (tactic, model, variant) => {
   test(`finds ${variant}, and the correct ${model} holds under the same ambush`, async () => {
-    const { systems } = await loadCatalog([`bench/protocols/models/${model}.ts`]);
+    const { systems } = await loadCatalogue([`bench/protocols/models/${model}.ts`]);
     const system = systems.find(({ variants }) => variants.some(({ name }) => name === variant))!;
     const attack = (seed: number, bug: string | null) => {
       const plan = drawPlan(system, { seed, variant: bug, preset: 'ambush' });

@@ -22,7 +22,7 @@ export const INVENTORY: readonly Bug[] = [
     file: 'inventory/servers/shop-server.ts',
     right: 'replyOf(decision.answer, 0)',
     wrong:
-      "replyOf(order.kind === 'reserve' && isRepeated ? { value: (at) => ({ ...decision.answer.value(at), until: at + this.catalog.lifeOf(order.item) }) } : decision.answer, reply.at)",
+      "replyOf(order.kind === 'reserve' && isRepeated ? { value: (at) => ({ ...decision.answer.value(at), until: at + this.catalogue.lifeOf(order.item) }) } : decision.answer, reply.at)",
   },
   {
     bug: 'a sold reservation is cancelled',

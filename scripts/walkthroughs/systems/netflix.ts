@@ -5,13 +5,13 @@ export const WALKTHROUGH: Walkthrough = {
     components: {
       devices: ['fail over between zones and regions', /^c\d/],
       'gateway of a zone': ['load shedder, breakers, caches, event log', /^\w+-\d$/],
-      'catalog and billing': ['fallback: sd, basic plan', /profiles/],
+      'catalogue and billing': ['fallback: sd, basic plan', /profiles/],
       profiles: ['fallback: popular titles', /profiles/],
       'user records': ['a quorum per region', /profiles|users/],
     },
     links: [
       ['devices', 'gateway of a zone', 'play', 'browse'],
-      ['gateway of a zone', 'catalog and billing', 'get-encoding', 'get-plan'],
+      ['gateway of a zone', 'catalogue and billing', 'get-encoding', 'get-plan'],
       ['gateway of a zone', 'profiles', 'look', 'consume'],
       ['gateway of a zone', 'user records', 'store-users'],
     ],
@@ -19,8 +19,8 @@ export const WALKTHROUGH: Walkthrough = {
   healthy: {
     Admit: ['device -> gateway: play title=$title view=$view | profile=$user operation=$play'],
     'Look up': [
-      'gateway -> catalog*: get-encoding | $title operation=$play',
-      'catalog* --> gateway: *',
+      'gateway -> catalogue*: get-encoding | $title operation=$play',
+      'catalogue* --> gateway: *',
       'gateway -> billing*: get-plan | $user operation=$play',
       'billing* --> gateway: *',
     ],
@@ -34,7 +34,7 @@ export const WALKTHROUGH: Walkthrough = {
     steps: {
       'Time out': [
         'device -> gateway: play title=$title view=$view',
-        'gateway -x catalog*: get-encoding | $title operation=$play',
+        'gateway -x catalogue*: get-encoding | $title operation=$play',
         'gateway -x billing*: get-plan | $user operation=$play',
       ],
       Degrade: ['gateway --> device: playing encoding=sd isDegraded=true', 'gateway -x profiles: consume view=$view'],

@@ -6,7 +6,7 @@ export const WALKTHROUGH: Walkthrough = {
       devices: ['choose a bitrate per segment', /^c\d/],
       'appliances at providers': ['popular titles, all lowest bitrates', /^isp/],
       'appliances at exchanges': ['the long tail', /^ix/],
-      origin: ['catalog, placement, steering', /^origin/],
+      origin: ['catalogue, placement, steering', /^origin/],
     },
     links: [
       ['devices', 'appliances at providers', 'get'],

@@ -85,14 +85,14 @@ async function explainAndReport(
   options: ExplainOptions,
   terminal: Terminal,
 ): Promise<number> {
-  const { path, system, catalog, recorded } = opened;
+  const { path, system, catalogue, recorded } = opened;
   const failure = isExact(system) ? await loadFailureCase(opened) : undefined;
   if (failure === undefined || !canExplain(system, failure.run))
     throw new UsageError(
       `\`explain\` needs an exactly replayable run of a model, a service or a program, and ${path} is not one; use \`replay\` and \`shrink\` instead.`,
     );
   const signature = chooseFailure(opened, failure, options.guarantee);
-  const prober = chooseProber(catalog, system, options);
+  const prober = chooseProber(catalogue, system, options);
   const onRun = (runs: number): void => {
     if (runs % runsPerLine(system) === 0) terminal.err(`${runs} runs\n`);
   };

@@ -1,5 +1,5 @@
 import { describeUncalled } from '../../checkers/core/claims/claim-result.ts';
-import type { Catalog } from '../../definition/catalog.ts';
+import type { Catalogue } from '../../definition/catalogue.ts';
 import { completeRequest } from '../../definition/plan.ts';
 import type { System } from '../../definition/systems/system.ts';
 import { replayCommand } from '../../report/reporters/text/reproduce.ts';
@@ -13,27 +13,27 @@ import { composeRecall, keepRecallCases, type RecallDocument } from './recall-do
 /** Searches for each injected bug, and prints the progress. With `folder`, saves the shrunk cases there. */
 export async function runRecall(
   systems: readonly System[],
-  catalog: Catalog,
+  catalogue: Catalogue,
   effort: RecallDocument['effort'],
   terminal: Terminal,
   folder: string | undefined,
 ): Promise<RecallDocument> {
   const onDone = (task: RecallTask, outcome: RecallOutcome): void => {
-    const line = describeDone(catalog, task, outcome);
+    const line = describeDone(catalogue, task, outcome);
     if (line !== undefined) terminal.err(`${line}\n`);
   };
-  const found = await recall(systems, { ...effort, modules: catalog.modules, signal: terminal.signal, onDone });
-  if (folder === undefined || found.isInterrupted) return composeRecall(codeVersion(catalog), found, effort);
+  const found = await recall(systems, { ...effort, modules: catalogue.modules, signal: terminal.signal, onDone });
+  if (folder === undefined || found.isInterrupted) return composeRecall(codeVersion(catalogue), found, effort);
   terminal.err(`replaying the shrunk cases in ${folder}\n`);
   const cases = await keepRecallCases(systems, found, folder, effort.workers);
-  return composeRecall(codeVersion(catalog), found, effort, cases);
+  return composeRecall(codeVersion(catalogue), found, effort, cases);
 }
 
 /** Progress line for a finished task; undefined for runs of a correct system without violation. */
-function describeDone(catalog: Catalog, task: RecallTask, outcome: RecallOutcome): string | undefined {
+function describeDone(catalogue: Catalogue, task: RecallTask, outcome: RecallOutcome): string | undefined {
   const setting = 'detect' in task ? task.detect : task.clean;
   const reproduce = (seed: number): string =>
-    `\n  reproduce: ${replayCommand(catalog, completeRequest({ ...setting, seed }))}`;
+    `\n  reproduce: ${replayCommand(catalogue, completeRequest({ ...setting, seed }))}`;
   if ('detect' in task && outcome.detection) {
     const { seed, seedsRun, cpuMicros, uncalledOverrides } = outcome.detection;
     const { system, variant, guarantee } = task.detect;

@@ -1,4 +1,4 @@
-import type { Catalog } from '../../definition/catalog.ts';
+import type { Catalogue } from '../../definition/catalogue.ts';
 import type { PlanRequest } from '../../definition/plan.ts';
 import { Redactor } from '../../definition/secrets/redactor.ts';
 import { capabilitiesOf, systemNamed } from '../../definition/systems/look-up.ts';
@@ -20,12 +20,12 @@ interface CompareOptions {
 
 /** Runs each plan in two processes, and prints where they differ. Returns the exit code. */
 export async function compareProcesses(
-  catalog: Catalog,
+  catalogue: Catalogue,
   requests: readonly PlanRequest[],
   options: CompareOptions,
   terminal: Terminal,
 ): Promise<number> {
-  const mayDiverge = systemsOf(catalog, requests).some((system) => capabilitiesOf(system).mayDiverge);
+  const mayDiverge = systemsOf(catalogue, requests).some((system) => capabilitiesOf(system).mayDiverge);
   const wanted = options.nodeBinary === undefined && !mayDiverge ? OTHER_NODES : [];
   const others = wanted.flatMap((name) => findProgram(name, process.env['PATH']) ?? []);
   const found: Nondeterminism[] = [];
@@ -33,20 +33,20 @@ export async function compareProcesses(
   const onPair = (pair: Pair): void => {
     pairs.push(pair);
     terminal.err(`${pairs.length} of ${requests.length}: ${describePair(pair)}\n`);
-    terminal.err(`  reproduce: ${replayCommand(catalog, pair.request)}\n`);
+    terminal.err(`  reproduce: ${replayCommand(catalogue, pair.request)}\n`);
   };
   for (const other of [options.nodeBinary ?? process.execPath, ...others]) {
     const nodes = [process.execPath, other] as const;
     const problems = await proveDeterminism(requests, {
-      modules: catalog.modules,
+      modules: catalogue.modules,
       nodes,
       nodeFlags: process.execArgv,
       ...(mayDiverge && { mayDiverge, onPair }),
     });
-    const differing = problems.map((problem) => withoutSecrets(catalog, problem));
+    const differing = problems.map((problem) => withoutSecrets(catalogue, problem));
     found.push(...differing);
     if (options.json !== true)
-      print(catalog, requests, differing, others.includes(other) ? other : undefined, terminal);
+      print(catalogue, requests, differing, others.includes(other) ? other : undefined, terminal);
   }
   const tried = options.nodeBinary === undefined ? others : [options.nodeBinary];
   if (options.json === true)
@@ -58,13 +58,13 @@ export async function compareProcesses(
   return found.length === 0 ? 0 : EXIT_INTERNAL;
 }
 
-function withoutSecrets({ systems }: Catalog, problem: Nondeterminism): Nondeterminism {
+function withoutSecrets({ systems }: Catalogue, problem: Nondeterminism): Nondeterminism {
   const { secrets } = systemNamed(systems, problem.request.system);
   return secrets === false ? problem : new Redactor(secrets ?? {}).learn(problem).redact(problem);
 }
 
 function print(
-  catalog: Catalog,
+  catalogue: Catalogue,
   requests: readonly PlanRequest[],
   found: readonly Nondeterminism[],
   otherNode: string | undefined,
@@ -79,6 +79,6 @@ function print(
   }
   for (const problem of found) {
     terminal.out(`${describeNondeterminism(problem)}\n`);
-    terminal.out(`  reproduce: ${replayCommand(catalog, problem.request)}\n`);
+    terminal.out(`  reproduce: ${replayCommand(catalogue, problem.request)}\n`);
   }
 }

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import type { Catalog } from '../../definition/catalog.ts';
+import type { Catalogue } from '../../definition/catalogue.ts';
 import { requestOf } from '../../definition/plan.ts';
 import { canRerun, capabilitiesOf, isExact, systemNamed } from '../../definition/systems/look-up.ts';
 import type { System } from '../../definition/systems/system.ts';
@@ -42,7 +42,7 @@ export interface KeptFailures {
 }
 
 /** Options of `keepFailures`. */
-export interface KeepOptions extends Pick<Catalog, 'systems'> {
+export interface KeepOptions extends Pick<Catalogue, 'systems'> {
   /** The folder for failure cases, or null to write none. */
   readonly directory: string | null;
   /** The `Date.now()` value after which runs are no longer repeated to build failure reports. */

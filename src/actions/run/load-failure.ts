@@ -16,7 +16,7 @@ import { findAnomaly } from '../../search/shrink/signature.ts';
  * explanation is omitted if it belongs to an older version of the case or the code.
  */
 export async function loadFailureCase(
-  opened: Omit<OpenedCase, 'catalog'>,
+  opened: Omit<OpenedCase, 'catalogue'>,
   { explanation }: { readonly explanation?: Explanation } = explanationBeside(opened.path),
 ): Promise<FailureCase & CheckedRun> {
   const { system, path: caseFile, recorded } = opened;
@@ -32,7 +32,7 @@ export async function loadFailureCase(
 
 /** Like `loadFailureCase`, for a run of the case that has happened already. */
 export function failureOfCase(
-  { system, path: caseFile, recorded }: Omit<OpenedCase, 'catalog'>,
+  { system, path: caseFile, recorded }: Omit<OpenedCase, 'catalogue'>,
   { run, result }: CheckedRun,
   explanation: Explanation | undefined,
 ): FailureCase & CheckedRun {

@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import type { Catalog } from '../../definition/catalog.ts';
+import type { Catalogue } from '../../definition/catalogue.ts';
 import type { Terminal } from '../../report/terminal.ts';
 import { findResults, readResultsFile, resultsPath } from '../../search/campaign/earlier-results.ts';
 import { mergeResults } from '../../search/campaign/results-file.ts';
@@ -17,19 +17,19 @@ interface MergeOptions {
 
 /** Merges the results files of a campaign's shards, and reports the whole. Returns the exit code. */
 export async function mergeCampaign(
-  catalog: Catalog,
+  catalogue: Catalogue,
   parts: readonly string[],
   { out, shrink, reporters }: MergeOptions,
   terminal: Terminal,
 ): Promise<number> {
   const path = resultsPath(out);
   if (existsSync(path)) throw new UsageError(`${path} already has results; use a different --out.`);
-  const [first, ...others] = [...new Set(parts.map(findResults))].map((part) => readResultsFile(catalog, part));
+  const [first, ...others] = [...new Set(parts.map(findResults))].map((part) => readResultsFile(catalogue, part));
   if (first === undefined) throw new UsageError('no results to merge were given.');
   prepareDirectory(out);
   mergeResults([first, ...others], path);
   for (const part of [first, ...others]) part.close();
-  const file = readResultsFile(catalog, path);
+  const file = readResultsFile(catalogue, path);
   const ended = file.count === file.numbers.total ? 'complete' : 'incomplete';
   const { codeVersion } = file.head;
   const isEarlier = isOfEarlierRelease(codeVersion);
@@ -40,7 +40,7 @@ export async function mergeCampaign(
   try {
     // After the deadline, failures are reported as they were stored.
     const finished = {
-      systems: catalog.systems,
+      systems: catalogue.systems,
       results: file,
       directory: out,
       shrink,

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import type { Catalog } from '../../definition/catalog.ts';
+import type { Catalogue } from '../../definition/catalogue.ts';
 import { capabilitiesOf, isExact } from '../../definition/systems/look-up.ts';
 import { narrateRuns } from '../../report/progress.ts';
 import type { Terminal } from '../../report/terminal.ts';
@@ -45,7 +45,7 @@ export interface PerformOptions extends ExecutorOptions, Omit<StopConditions, 's
  * @throws UsageError if the systems don't support an option
  */
 export async function performRuns(
-  catalog: Catalog,
+  catalogue: Catalogue,
   results: Results,
   options: PerformOptions,
   terminal: Terminal,
@@ -53,12 +53,12 @@ export async function performRuns(
   const { head, numbers } = results;
   const directory = options.out ?? options.defaultOut ?? DEFAULT_DIRECTORY;
   const { queue = 'local', workers = 1, guarantee, deadline = Infinity } = options;
-  const systems = systemsOf(catalog, head.settings);
+  const systems = systemsOf(catalogue, head.settings);
   const mayBlock = systems.some((system) => capabilitiesOf(system).mayBlock);
   const isRealTime = !systems.every(isExact);
   const isLong = queue === 'local' && systems.every((system) => capabilitiesOf(system).isLong);
   const isNarrated = isRealTime || isLong;
-  const isPerSystem = (catalog.arrays?.size ?? 0) > 0;
+  const isPerSystem = (catalogue.arrays?.size ?? 0) > 0;
   // A long run reports its findings as it goes.
   const limits = {
     ...options,
@@ -69,8 +69,8 @@ export async function performRuns(
   const isReportWanted = options.out !== undefined;
   if (isReportWanted && results instanceof MemoryResults) refuseForeignReport(directory);
   const finished = {
-    // Designs are not in the catalog.
-    systems: [...new Map([...catalog.systems, ...systems].map((system) => [system.name, system])).values()],
+    // Designs are not in the catalogue.
+    systems: [...new Map([...catalogue.systems, ...systems].map((system) => [system.name, system])).values()],
     results,
     directory,
     isReportWanted,
@@ -87,7 +87,7 @@ export async function performRuns(
     const local = capabilitiesOf(systems[0]!).triesFirstPlan ? executorAfterPreflight : localExecutor;
     const executor =
       url === undefined
-        ? local(catalog, chooseWorkers(options), runs, { deadline, interrupt: signal })
+        ? local(catalogue, chooseWorkers(options), runs, { deadline, interrupt: signal })
         : await bullmqExecutor(url, head.codeVersion, note);
     // A queue performs each plan only once.
     const repeating = repeatingFirstPass(systems, executor, url && inPlaceExecutor(systems));
@@ -100,7 +100,7 @@ export async function performRuns(
   prepareDirectory(directory);
   let lastRun: CheckedRun | undefined;
   const { onOperation, ...narration } = narrateRuns(terminal);
-  const executor = inPlaceExecutor(catalog.systems, {
+  const executor = inPlaceExecutor(catalogue.systems, {
     directory: join(directory, RUNS_FOLDER),
     signal,
     ...(isNarrated && narration),

@@ -1,5 +1,5 @@
 import { summarizeRuns } from '../../checkers/core/claims/summary.ts';
-import type { Catalog } from '../../definition/catalog.ts';
+import type { Catalogue } from '../../definition/catalogue.ts';
 import { systemNamed } from '../../definition/systems/look-up.ts';
 import { MIN_SAMPLE } from '../../report/measures.ts';
 import type { Terminal } from '../../report/terminal.ts';
@@ -18,7 +18,7 @@ const MIN_SEEDS = 2;
  * small for some systems, or waste most of its time on the others.
  */
 export async function runUntilTested(
-  catalog: Catalog,
+  catalogue: Catalogue,
   settings: readonly Setting[],
   executor: Executor,
   { signal }: Terminal,
@@ -26,7 +26,7 @@ export async function runUntilTested(
   const outcomes: RunOutcome[] = [];
   const shares = settings.map(() => 0);
   const needsMore = ({ system, scenario }: Setting): boolean => {
-    const { claim } = systemNamed(catalog.systems, system);
+    const { claim } = systemNamed(catalogue.systems, system);
     const own = outcomes.flatMap((outcome) =>
       'result' in outcome && outcome.result.system === system ? outcome.result : [],
     );
@@ -42,7 +42,7 @@ export async function runUntilTested(
     );
     await runCampaign(requests, { executor, signal, onOutcome: (outcome) => void outcomes.push(outcome) });
   }
-  const results = new MemoryResults({ ...composeHead(catalog, settings, { first: 1, last: SHARED_SEEDS }), shares });
+  const results = new MemoryResults({ ...composeHead(catalogue, settings, { first: 1, last: SHARED_SEEDS }), shares });
   for (const outcome of outcomes) results.append(outcome);
   return results;
 }

@@ -6,7 +6,7 @@ import type { Operation } from '../../history/operation.generated.ts';
 import type { Sentence } from '../../history/text/sentence.ts';
 import type { LinearizabilityOptions } from '../linearizability/check-linearizability.ts';
 import type { Spec } from '../linearizability/spec.ts';
-import type { SpecName } from '../linearizability/specs/catalog.ts';
+import type { SpecName } from '../linearizability/specs/catalogue.ts';
 import type { OnlineCheck } from './online/incremental-check.ts';
 import type { KeyOperations } from './operations/accesses.ts';
 import type { Verdict } from './verdict.ts';

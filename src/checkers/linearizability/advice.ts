@@ -8,7 +8,7 @@ import { isInteger } from '../core/operations/integer.ts';
 import { adviceOnName } from '../core/operations/names.ts';
 import { counterpartOf, fIdAt, fNameAt, isClientInvocation, keyIdAt, processAt, recordedValueAt } from './events.ts';
 import type { Spec } from './spec.ts';
-import { specOf, specsWith } from './specs/catalog.ts';
+import { specOf, specsWith } from './specs/catalogue.ts';
 
 /** The operations that clients invoke. */
 export function namesIn(columns: Columns): readonly string[] {

@@ -14,7 +14,7 @@ import { MemoizedModel } from './search/memoized-model.ts';
 import { hasReorderedStates, ignoringOrder, suggestDeclarations } from './search/missing-declarations.ts';
 import type { Problem } from './search/problem.ts';
 import type { Call, Spec } from './spec.ts';
-import { specNames, specOf } from './specs/catalog.ts';
+import { specNames, specOf } from './specs/catalogue.ts';
 import { IncomparableError } from './state-equality.ts';
 import { SpecError } from './states.ts';
 import { chosenStates, type ProposedOrder, verifyOrder } from './verify-order.ts';

@@ -16,7 +16,7 @@ import {
 import { REGISTER_ANOMALIES } from './linearizable-registers.ts';
 import { onlineLinearizability } from './online/online-linearizability.ts';
 import { rejectionsOf } from './rejections.ts';
-import { specOf } from './specs/catalog.ts';
+import { specOf } from './specs/catalogue.ts';
 import { isExtraOperation, withExtraOperations } from './specs/extra-operations.ts';
 
 /** The options of {@link linearizable} that workloads pass on. */

@@ -40,7 +40,7 @@ import {
 } from './rejections.ts';
 import type { Call, Spec } from './spec.ts';
 import { trustsHints, withoutHints } from './spec-hints/without-hints.ts';
-import { specOf } from './specs/catalog.ts';
+import { specOf } from './specs/catalogue.ts';
 import { extendFor } from './specs/extra-operations.ts';
 import { Fingerprint } from './state-equality.ts';
 import { isSameState, keyed, type KeyedState, StateNumbers, statesAfter } from './states.ts';

@@ -4,7 +4,7 @@
 import type { CallTable } from './call-table.ts';
 import { callOfRow } from './partition.ts';
 import type { Call, Spec } from './spec.ts';
-import { isBuiltInSpec } from './specs/catalog.ts';
+import { isBuiltInSpec } from './specs/catalogue.ts';
 import { HintError, isSameState, keyed } from './states.ts';
 
 /** An order that a checker proposes. */

@@ -6,12 +6,12 @@ import { TRANSACTION_CHECK_OPTIONS } from '../../checkers/isolation/transaction-
 import { linearizable, LINEARIZABLE_OPTIONS } from '../../checkers/linearizability/linearizable.ts';
 import { rejectionsOf } from '../../checkers/linearizability/rejections.ts';
 import type { Spec } from '../../checkers/linearizability/spec.ts';
-import { specNames } from '../../checkers/linearizability/specs/catalog.ts';
+import { specNames } from '../../checkers/linearizability/specs/catalogue.ts';
 import type { ReadOptions } from '../../history/input.ts';
 import { UsageError } from '../../support/errors.ts';
 import { parseName } from '../../support/unknown-name-error.ts';
 import { catalogueEntry, workloadNamed, type WorkloadOptions } from '../../workloads/catalogue/catalogue.ts';
-import type { LoadCatalog } from '../options/load-systems.ts';
+import type { LoadCatalogue } from '../options/load-systems.ts';
 import { type CheckOptions, MissingBoundError, parseReadOptions, parseWorkloadOptions } from './check-options.ts';
 
 interface Context extends Pick<
@@ -45,7 +45,7 @@ const MIN_OPERATIONS_FOR_EARLY_VERDICT = 5_000;
  */
 export async function chooseCheck(
   given: CheckOptions,
-  load: LoadCatalog,
+  load: LoadCatalogue,
   { onEarlyVerdict, onFile, loadSpec, ...listeners }: Context = {},
 ): Promise<Check> {
   const flags = expandAliases(given);
@@ -109,7 +109,11 @@ function expandAliases(flags: CheckOptions): CheckOptions {
   return flags;
 }
 
-async function chooseSubject(flags: CheckOptions, load: LoadCatalog, loadSpec: Context['loadSpec']): Promise<Subject> {
+async function chooseSubject(
+  flags: CheckOptions,
+  load: LoadCatalogue,
+  loadSpec: Context['loadSpec'],
+): Promise<Subject> {
   const { spec, isolation, workload, claim } = flags;
   if ([spec, isolation ?? workload, claim].filter((selector) => selector !== undefined).length > 1)
     throw new UsageError('--spec, --claim and --isolation (with or without --workload) are mutually exclusive.');

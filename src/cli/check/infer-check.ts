@@ -1,7 +1,7 @@
 import { existsSync, realpathSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { isAccountName } from '../../checkers/bank/bank-history.ts';
-import type { Catalog } from '../../definition/catalog.ts';
+import type { Catalogue } from '../../definition/catalogue.ts';
 import { utf8Of } from '../../history/bytes.ts';
 import { ednParserOf } from '../../history/formats/edn/edn-parser.ts';
 import type { Invocation } from '../../history/history.ts';
@@ -23,7 +23,7 @@ export interface InferredCheck {
     'workload' | 'isolation' | 'claim' | 'total' | 'accounts' | 'negativeBalances' | 'lastReadsFinal'
   >;
   /** The systems among which `claim` is found. */
-  readonly catalog?: Catalog;
+  readonly catalogue?: Catalogue;
   /** The options as flags, and what they were inferred from. */
   readonly assumption: string;
 }

@@ -11,7 +11,7 @@ import { OutcomeLog } from '../../history/outcome-log.ts';
 import { MICROS_PER_MILLI, NANOS_PER_MILLI } from '../../support/units.ts';
 import { parseName } from '../../support/unknown-name-error.ts';
 import { parseDuration } from '../options/arguments.ts';
-import type { LoadCatalog } from '../options/load-systems.ts';
+import type { LoadCatalogue } from '../options/load-systems.ts';
 import type { CheckOptions } from './check-options.ts';
 import { chooseCheck } from './choose-check.ts';
 import type { InferredCheck } from './infer-check.ts';
@@ -34,7 +34,7 @@ interface Environment {
 export async function prepareJob(
   file: string,
   options: CheckOptions,
-  load: LoadCatalog,
+  load: LoadCatalogue,
   { inferred, input, readings, ...hooks }: Environment = {},
 ): Promise<CheckJob> {
   const flags = { ...options, ...inferred?.options };
@@ -46,7 +46,7 @@ export async function prepareJob(
   const fields = new Set<string>();
   let outcomes = new OutcomeLog();
   const files = new Map<string, string>();
-  const chosen = await chooseCheck(flags, async () => inferred?.catalog ?? load(), {
+  const chosen = await chooseCheck(flags, async () => inferred?.catalogue ?? load(), {
     measuresTime: hasDuration,
     onAssumption,
     onOtherField: (name) => fields.add(name),

@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import type { Catalog } from '../../definition/catalog.ts';
+import type { Catalogue } from '../../definition/catalogue.ts';
 import type { Run } from '../../definition/run.ts';
 import { fileBeside } from '../../search/cases/saved-run.ts';
 import { UsageError } from '../../support/errors.ts';
@@ -17,8 +17,8 @@ import { openCase } from '../options/open-case.ts';
 export async function inferSavedClaim(
   caseFile: string,
   input: Pick<CommandInput, 'load' | 'terminal'>,
-): Promise<{ options: { claim: string }; assumption: string; catalog: Catalog }> {
-  const { catalog, system, recorded } = await openCase(input, caseFile);
+): Promise<{ options: { claim: string }; assumption: string; catalogue: Catalogue }> {
+  const { catalogue, system, recorded } = await openCase(input, caseFile);
   const runFile = fileBeside(caseFile, 'run.json');
   const run = existsSync(runFile) ? (JSON.parse(readText(runFile)) as Partial<Run>) : {};
   if (recorded.digest === undefined || run.ending !== undefined)
@@ -33,6 +33,6 @@ export async function inferSavedClaim(
   return {
     options: { claim: system.name },
     assumption: `${quotedFlag('--claim', system.name)}, from case.json`,
-    catalog,
+    catalogue,
   };
 }

@@ -1,4 +1,4 @@
-import { selectSystems } from '../../definition/catalog.ts';
+import { selectSystems } from '../../definition/catalogue.ts';
 import { DEFAULT_OPERATIONS } from '../../definition/plan.ts';
 import { formatLines, formatMarkdown } from '../../report/reporters/text/boundary-text.ts';
 import { replayCommand } from '../../report/reporters/text/reproduce.ts';
@@ -16,9 +16,9 @@ export const BOUNDARY: CommandDefinition<'seeds' | 'ops'> = {
   defaults: { seeds: '1..20', ops: String(DEFAULT_OPERATIONS) },
   examples: ['capcheck boundary SYSTEM --seeds 1..5'],
   async run({ args, flags, load, terminal }) {
-    const catalog = await load();
-    const rows = await measureBoundary(selectSystems(catalog, args), flags.seeds, flags.ops, (request) =>
-      replayCommand(catalog, request),
+    const catalogue = await load();
+    const rows = await measureBoundary(selectSystems(catalogue, args), flags.seeds, flags.ops, (request) =>
+      replayCommand(catalogue, request),
     );
     if (flags.markdown !== undefined) writeAtomically(flags.markdown, formatMarkdown(rows));
     terminal.out(flags.json === true ? `${JSON.stringify(rows, undefined, 2)}\n` : formatLines(rows));

@@ -23,7 +23,7 @@ import { prepareJob } from '../check/prepare-job.ts';
 import type { FileReadings } from '../check/readings.ts';
 import type { CommandDefinition } from '../command.ts';
 import { CHECK_OPTIONS } from '../options/check-options.ts';
-import type { LoadCatalog } from '../options/load-systems.ts';
+import type { LoadCatalogue } from '../options/load-systems.ts';
 import { optionNames } from '../options/option.ts';
 import { refuseFlags } from '../options/table.ts';
 
@@ -102,7 +102,7 @@ export const CHECK: CommandDefinition = {
 /** Undefined for a file that can't be read again. */
 async function readingsOf(
   path: string,
-  load: LoadCatalog,
+  load: LoadCatalogue,
   input: LiveInput | undefined,
 ): Promise<FileReadings | undefined> {
   const kept = input?.kept;

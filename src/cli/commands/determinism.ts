@@ -39,17 +39,17 @@ export const DETERMINISM: CommandDefinition<'seeds'> = {
 
 async function prove(input: CommandInput<'seeds'>): Promise<number> {
   const { args, flags, load, terminal } = input;
-  const catalog = await load();
+  const catalogue = await load();
   const hasFaults =
-    (flags.scenario ?? flags.outsideFaultModel ?? flags.variant ?? catalog.defaults[0]?.defaults) !== undefined;
+    (flags.scenario ?? flags.outsideFaultModel ?? flags.variant ?? catalogue.defaults[0]?.defaults) !== undefined;
   const options = hasFaults ? flags : { faults: 'everything', ...flags };
-  const settings = applyDesigns(catalog, chooseSettings(catalog, args, options), options);
-  const inexact = settings.find(({ system }) => !isExact(systemNamed(catalog.systems, system)));
+  const settings = applyDesigns(catalogue, chooseSettings(catalogue, args, options), options);
+  const inexact = settings.find(({ system }) => !isExact(systemNamed(catalogue.systems, system)));
   if (inexact !== undefined) throw new UsageError(`${inexact.system} runs in real time, so it is not deterministic.`);
-  const systems = systemsOf(catalog, settings);
+  const systems = systemsOf(catalogue, settings);
   const { first, last } = chooseSeeds(forSystems(input, systems, sufficientSeeds(systems, settings)));
   const requests = settings.flatMap((setting) =>
     Array.from({ length: last - first + 1 }, (_, i) => ({ ...setting, seed: first + i })),
   );
-  return compareProcesses(catalog, requests, flags, terminal);
+  return compareProcesses(catalogue, requests, flags, terminal);
 }

@@ -2,7 +2,7 @@ import { mkdirSync } from 'node:fs';
 import type { RecallDocument } from '../../actions/recall/recall-document.ts';
 import { formatRecall, formatRecallPage } from '../../actions/recall/recall-text.ts';
 import { runRecall } from '../../actions/recall/run-recall.ts';
-import { selectSystems } from '../../definition/catalog.ts';
+import { selectSystems } from '../../definition/catalogue.ts';
 import { DEFAULT_OPERATIONS } from '../../definition/plan.ts';
 import { EXIT_INTERRUPTED } from '../../report/terminal.ts';
 import { chooseWorkers } from '../../search/executors/choose-executor.ts';
@@ -40,8 +40,8 @@ export const RECALL: CommandDefinition<Defaulted> = {
 };
 
 async function recallAll({ args, flags, load, terminal }: CommandInput<Defaulted>): Promise<number> {
-  const catalog = await load();
-  const systems = selectSystems(catalog, args);
+  const catalogue = await load();
+  const systems = selectSystems(catalogue, args);
   const effort: RecallDocument['effort'] = {
     ranges: flags.ranges,
     seeds: flags.rangeSize,
@@ -55,7 +55,7 @@ async function recallAll({ args, flags, load, terminal }: CommandInput<Defaulted
   if (flags.cases !== undefined && effort.shrinkBudget === 0)
     throw new UsageError('--cases saves shrunk cases and cannot be used with --no-shrink.');
   if (flags.cases !== undefined) mkdirSync(flags.cases, { recursive: true });
-  const document = await runRecall(systems, catalog, effort, terminal, flags.cases);
+  const document = await runRecall(systems, catalogue, effort, terminal, flags.cases);
   const isInterrupted = document.verdict === 'interrupted';
   if (flags.markdown !== undefined && !isInterrupted) writeAtomically(flags.markdown, formatRecallPage(document));
   terminal.out(flags.json === true ? `${JSON.stringify(document, undefined, 2)}\n` : formatRecall(document));

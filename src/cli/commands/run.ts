@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { DEFAULT_DIRECTORY, DESIGNS_FOLDER, EXPERIMENTS_FOLDER } from '../../actions/folders.ts';
 import { finish } from '../../actions/run/finish.ts';
 import { performRuns } from '../../actions/run/perform-runs.ts';
-import type { Catalog } from '../../definition/catalog.ts';
+import type { Catalogue } from '../../definition/catalogue.ts';
 import { NeedsEngineError } from '../../definition/needs-engine-error.ts';
 import type { Run } from '../../definition/run.ts';
 import { capabilitiesOf } from '../../definition/systems/look-up.ts';
@@ -99,10 +99,10 @@ export async function run(input: CommandInput<'seeds'>): Promise<number> {
   const priced = args.find((system) => isPrice({ system }));
   if (priced !== undefined)
     throw new UsageError(`a price is no failure to search for; use: replay ${priced} --seed 1.`);
-  const catalog = await input.load();
+  const catalogue = await input.load();
   if (flags.out !== undefined) prepareDirectory(flags.out);
-  const chosenExperiment = chooseExperiment(catalog, input, reporters);
-  if (chosenExperiment) return runExperiment(catalog, chosenExperiment, input, reporters);
+  const chosenExperiment = chooseExperiment(catalogue, input, reporters);
+  if (chosenExperiment) return runExperiment(catalogue, chosenExperiment, input, reporters);
   const isWanted = flags.save ?? flags.open ?? LOG_NAMES.some((name) => name in given);
   const { shard, ...unsharded } = flags;
   const shardOfRun = shard && (await dividesRuns(input)) ? shard : undefined;
@@ -115,27 +115,27 @@ export async function run(input: CommandInput<'seeds'>): Promise<number> {
   if (shardOfRun) refuseFlags(given, ['updateBaseline'], 'needs all shards; pass it to `capcheck merge` instead');
   const campaignFlags = shardOfRun ? unsharded : flags;
   const isComparison = comparesDesigns(flags);
-  const results = openResults({ ...input, flags: campaignFlags }, catalog, () => {
-    const chosen = chooseSettings(catalog, args, { ...flags, save: isWanted }, seeds.first, deadline);
-    const settings = settingsThatClaim(catalog, applyDesigns(catalog, chosen, flags), flags.guarantee);
-    const systems = systemsOf(catalog, settings);
+  const results = openResults({ ...input, flags: campaignFlags }, catalogue, () => {
+    const chosen = chooseSettings(catalogue, args, { ...flags, save: isWanted }, seeds.first, deadline);
+    const settings = settingsThatClaim(catalogue, applyDesigns(catalogue, chosen, flags), flags.guarantee);
+    const systems = systemsOf(catalogue, settings);
     const hasDefaultSeeds = (given.seeds ?? given.seed ?? given.testCount) === undefined;
     if (isComparison) {
       const faults = new Set(settings.map(faultsName)).size;
       const compared = chooseSeeds(
         forSystems(input, systems, Math.max(EXPERIMENT_RUNS, Math.ceil(COMPARED_RUNS / faults))),
       );
-      return composeHead(catalog, settings, compared, campaignFlags);
+      return composeHead(catalogue, settings, compared, campaignFlags);
     }
     const affordable = hasDefaultSeeds ? affordableSeeds(systems, settings) : undefined;
     const range = chooseSeeds(forSystems(input, systems, affordable ?? sufficientSeeds(systems, settings)));
-    return composeHead(catalog, settings, range, { ...campaignFlags, hasDefaultSeeds });
+    return composeHead(catalogue, settings, range, { ...campaignFlags, hasDefaultSeeds });
   });
   try {
     if (results instanceof ResultsFile && results.wasTorn)
       terminal.err(`capcheck: the last line of ${results.path} was truncated; its run will be repeated.\n`);
-    if (results instanceof ResultsFile) await confirmResults(catalog, results);
-    const systems = systemsOf(catalog, results.head.settings);
+    if (results instanceof ResultsFile) await confirmResults(catalogue, results);
+    const systems = systemsOf(catalogue, results.head.settings);
     const [system] = systems;
     if (systems.map(capabilitiesOf).some(({ usesKernelNetwork, isLong }) => !usesKernelNetwork || isLong))
       refuseFlags(given, ['logNetSend', 'logNetRecv'], 'applies only to simulated runs that are short enough to trace');
@@ -146,7 +146,7 @@ export async function run(input: CommandInput<'seeds'>): Promise<number> {
     const defaultOut =
       results instanceof ResultsFile ? undefined : flags.set && join(DEFAULT_DIRECTORY, DESIGNS_FOLDER);
     const finished = await performRuns(
-      catalog,
+      catalogue,
       results,
       { ...flags, save, deadline, shardOfRun, defaultOut },
       terminal,
@@ -170,17 +170,17 @@ export async function run(input: CommandInput<'seeds'>): Promise<number> {
 
 /** An experiment is about all of its runs, so its failures are saved as they were found. */
 async function runExperiment(
-  catalog: Catalog,
+  catalogue: Catalogue,
   { system, experiment }: ChosenExperiment,
   input: CommandInput<'seeds'>,
   reporters: readonly ChosenReporter[],
 ): Promise<number> {
   const { flags, terminal } = input;
   const seeds = chooseSeeds(forSystems(input, [system], experiment.runs ?? EXPERIMENT_RUNS));
-  const results = new MemoryResults(composeHead(catalog, settingsOfExperiment(catalog, system, experiment), seeds));
+  const results = new MemoryResults(composeHead(catalogue, settingsOfExperiment(catalogue, system, experiment), seeds));
   const defaultOut = join(DEFAULT_DIRECTORY, EXPERIMENTS_FOLDER, fileNameOf(`${system.name}-${experiment.name}`));
   const options = { ...flags, shrink: false, announces: false, deadline: deadlineIn(flags.maxTime), defaultOut };
-  const finished = await performRuns(catalog, results, options, terminal);
+  const finished = await performRuns(catalogue, results, options, terminal);
   const { finishExperiment } = await import('../../actions/run/finish-comparison.ts');
   return (await finishExperiment(experiment, finished, reporters, terminal)).code;
 }

@@ -26,9 +26,9 @@ async function work({ flags, load, terminal }: CommandInput): Promise<number> {
   const url = chooseQueue(flags);
   if (url === undefined) throw new UsageError('missing job queue, such as --queue redis://localhost:6379.');
   if (flags.live === true) throw new UsageError('live runs cannot be queued.');
-  const catalog = await load();
-  const version = codeVersion(catalog);
-  const executor = threadExecutor(catalog.modules, chooseWorkers(flags));
+  const catalogue = await load();
+  const version = codeVersion(catalogue);
+  const executor = threadExecutor(catalogue.modules, chooseWorkers(flags));
   const where = `${describeRedisUrl(url)}, code version ${version}`;
   try {
     const runs = await serve({

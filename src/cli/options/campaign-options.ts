@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { DEFAULT_DIRECTORY } from '../../actions/folders.ts';
-import type { Catalog } from '../../definition/catalog.ts';
+import type { Catalogue } from '../../definition/catalogue.ts';
 import { ofThisCode, resultsPath } from '../../search/campaign/earlier-results.ts';
 import { MemoryResults, type Results } from '../../search/campaign/memory-results.ts';
 import { ResultsFile } from '../../search/campaign/results-file.ts';
@@ -29,7 +29,7 @@ const CAMPAIGN_NAMES: readonly OptionName[] = [
  */
 export function openResults(
   { args, flags, given }: CommandInput,
-  catalog: Catalog,
+  catalogue: Catalogue,
   compose: () => ResultsHead,
 ): Results {
   if (!(flags.resumable ?? flags.resume ?? flags.shard)) return new MemoryResults(compose());
@@ -40,7 +40,7 @@ export function openResults(
   if (flags.resume !== true)
     throw new UsageError(`${path} already has results; continue with --resume, or use a different --out.`);
   const requested = args.length > 0 || CAMPAIGN_NAMES.some((name) => name in given) ? compose() : undefined;
-  const file = ofThisCode(catalog, ResultsFile.open(path));
+  const file = ofThisCode(catalogue, ResultsFile.open(path));
   const different = requested && firstDifference(file.head, requested);
   if (different === undefined) return file;
   file.close();

@@ -3,7 +3,7 @@
 import { resolve } from 'node:path';
 import { NeedsEngineError } from '../../definition/needs-engine-error.ts';
 import type { Terminal } from '../../report/terminal.ts';
-import type { TestModule } from '../../services/load-catalog.ts';
+import type { TestModule } from '../../services/load-catalogue.ts';
 
 /** Adds the roles that have been moved so far to the modules of a search. Those of a case keep their recorded flags. */
 export type WithEngines = (modules: readonly (string | TestModule)[]) => readonly (string | TestModule)[];

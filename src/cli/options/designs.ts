@@ -1,5 +1,5 @@
 // `--set`: which designs to run, and under which faults.
-import type { Catalog } from '../../definition/catalog.ts';
+import type { Catalogue } from '../../definition/catalogue.ts';
 import { type GivenValue, parseSettingValue, withSettings } from '../../definition/systems/designs.ts';
 import { systemNamed, variantNamed } from '../../definition/systems/look-up.ts';
 import { DEFAULT_SEARCH } from '../../nemesis/preset.ts';
@@ -21,13 +21,13 @@ export function comparesDesigns({ set = [] }: Flags): boolean {
 }
 
 /** Repeats the runs of one system for each combination of the values in `--set`. */
-export function applyDesigns(catalog: Catalog, chosen: readonly Setting[], flags: Flags): readonly Setting[] {
+export function applyDesigns(catalogue: Catalogue, chosen: readonly Setting[], flags: Flags): readonly Setting[] {
   const { set } = flags;
   if (set === undefined) return chosen;
   const names = new Set(chosen.map(({ system }) => system));
   if (names.size > 1) throw new UsageError('--set applies to one system; name it, as in: capcheck run SYSTEM --set …');
   const first = chosen[0]!;
-  const system = systemNamed(catalog.systems, first.system);
+  const system = systemNamed(catalogue.systems, first.system);
 
   let designs = [{ settings: {} as Record<string, GivenValue>, variant: first.variant }];
   const given = new Set(flags.variant === undefined ? [] : ['variant']);
@@ -56,7 +56,7 @@ export function applyDesigns(catalog: Catalog, chosen: readonly Setting[], flags
   const outside = hasDefaultFaults ? built.filter(({ design }) => whyOutsideClaim(design) !== undefined) : [];
   const breaking = outside
     .flatMap(({ design }) => experimentsThatBreak(system, design))
-    .flatMap((experiment) => settingsOfFaults(catalog, system, experiment));
+    .flatMap((experiment) => settingsOfFaults(catalogue, system, experiment));
   const distinct = [...Map.groupBy([...common, ...breaking], faultsName).values()].map(([setting]) => setting!);
   return built.flatMap(({ design, variant }) =>
     distinct.map((setting) => ({ ...setting, system: design.name, variant })),

@@ -1,5 +1,5 @@
 // `--experiment`: which experiment to run.
-import { type Catalog, selectSystems } from '../../definition/catalog.ts';
+import { type Catalogue, selectSystems } from '../../definition/catalogue.ts';
 import type { DesignExperiment } from '../../definition/systems/experiments.ts';
 import { findNamed } from '../../definition/systems/look-up.ts';
 import type { System } from '../../definition/systems/system.ts';
@@ -18,7 +18,7 @@ export interface ChosenExperiment {
 
 /** Undefined without the flag. @throws UsageError for an unknown experiment, or a flag that would change it */
 export function chooseExperiment(
-  catalog: Catalog,
+  catalogue: Catalogue,
   { args, flags, given }: CommandInput,
   reporters: readonly ChosenReporter[],
 ): ChosenExperiment | undefined {
@@ -44,7 +44,7 @@ export function chooseExperiment(
     throw new UsageError(
       `--reporter ${unsuitable.name} lists violations, which an experiment may expect; use console or json.`,
     );
-  const systems = selectSystems(catalog, args);
+  const systems = selectSystems(catalogue, args);
   const all = systems.flatMap((system) => (system.experiments ?? []).map((experiment) => ({ ...experiment, system })));
   if (all.length === 0) throw new UsageError(`${listText(systems.map((one) => one.name))} declares no experiments.`);
   const { system } = findNamed(systems.length === 1 ? `${systems[0]!.name} experiment` : 'experiment', all, name);

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { extname } from 'node:path';
 import { parseDesign } from '../../definition/systems/designs.ts';
-import type { TestModule } from '../../services/load-catalog.ts';
+import type { TestModule } from '../../services/load-catalogue.ts';
 import { SIMULATED_STORES, STORE_NAMES, storeFile } from '../../services/stores/catalogue.ts';
 import { UsageError } from '../../support/errors.ts';
 import { parseName } from '../../support/unknown-name-error.ts';
@@ -35,7 +35,7 @@ export function findModules(
   { bundled, file, otherFiles = [], names: given, needsAll }: WantedCode,
   changes: Pick<TestModule, 'isLive' | 'overrides' | 'options'>,
 ): readonly (string | TestModule)[] {
-  // The catalog would treat a URL as bundled code.
+  // The catalogue would treat a URL as bundled code.
   const url = [...otherFiles, file].find((one) => one?.startsWith('file:'));
   if (url !== undefined) throw new UsageError(`expected a file path, not the URL ${url}.`);
   const others = otherFiles.map((other) => ({ ...changes, file: other, isBesideLast: true }));

@@ -1,6 +1,6 @@
-// Translates the flags that name, change or define a test into the modules of a catalog.
+// Translates the flags that name, change or define a test into the modules of a catalogue.
 import { resolve } from 'node:path';
-import type { Catalog } from '../../definition/catalog.ts';
+import type { Catalogue } from '../../definition/catalogue.ts';
 import { variantName } from '../../definition/export-names.ts';
 import type { Plan, RecordedOptions } from '../../definition/plan.ts';
 import { findSecrets } from '../../definition/secrets/known-secrets.ts';
@@ -8,7 +8,7 @@ import { Redactor } from '../../definition/secrets/redactor.ts';
 import { maelstromNode } from '../../services/definition/nodes/maelstrom-node.ts';
 import type { TestOverrides } from '../../services/definition/tests/test.ts';
 import type { TestDefinition } from '../../services/definition/tests/test-definition.ts';
-import type { TestModule } from '../../services/load-catalog.ts';
+import type { TestModule } from '../../services/load-catalogue.ts';
 import { SIMULATED_STORES, STORE_NAMES } from '../../services/stores/catalogue.ts';
 import { UsageError } from '../../support/errors.ts';
 import { readText } from '../../support/read-text.ts';
@@ -24,9 +24,9 @@ import { LIVE_NAMES, PROGRAM_OPTIONS, TEST_OPTIONS } from './test-options.ts';
  * Loads a command's systems. This is done lazily, because loading takes longer than some entire commands.
  * @param changes overrides the test flags or the file. For a case, the flags come from its plan.
  */
-export type LoadCatalog = (
+export type LoadCatalogue = (
   changes?: { readonly flags?: TypedFlags; readonly file?: string } | CaseToLoad,
-) => Promise<Catalog>;
+) => Promise<Catalogue>;
 
 type CaseToLoad = { readonly path: string; readonly plan: Plan } & Pick<TestModule, 'engines'>;
 
@@ -59,7 +59,7 @@ const DEFAULT_IDS: readonly string[] = ['n1', 'n2', 'n3', 'n4', 'n5'];
  *
  * @throws UsageError if the command line names more than one of files, stores and a program
  */
-export function createLoader(typed: TypedFlags, code: NamedCode, withEngines: WithEngines): LoadCatalog {
+export function createLoader(typed: TypedFlags, code: NamedCode, withEngines: WithEngines): LoadCatalogue {
   const { module: option = [], bin, env = [] } = parseFlags(typed);
   const program = bin === undefined ? undefined : { path: bin, args: code.programArgs, env };
   // A file among the arguments goes last, so that `--variant` selects among its exports.
@@ -80,7 +80,7 @@ export function createLoader(typed: TypedFlags, code: NamedCode, withEngines: Wi
     if (options['live'] === true && !file && bin === undefined && !isStore) return [];
     return chooseModules(options, program, { ...code, file, otherFiles, names: [plan.system], engines });
   };
-  const catalogs = new Map<string, Catalog>();
+  const catalogues = new Map<string, Catalogue>();
   return async (changes = {}) => {
     if (bin === undefined) refuseFlags(typed, ['env'], 'requires --bin; in a test file, give each node its "env"');
     const modules =
@@ -95,10 +95,10 @@ export function createLoader(typed: TypedFlags, code: NamedCode, withEngines: Wi
             }),
           );
     const key = JSON.stringify(modules);
-    const { loadCatalog } = await import('../../services/load-catalog.ts');
-    const catalog = catalogs.get(key) ?? (await holdingPrints(() => loadCatalog(modules)));
-    catalogs.set(key, catalog);
-    return catalog;
+    const { loadCatalogue } = await import('../../services/load-catalogue.ts');
+    const catalogue = catalogues.get(key) ?? (await holdingPrints(() => loadCatalogue(modules)));
+    catalogues.set(key, catalogue);
+    return catalogue;
   };
 }
 

@@ -27,21 +27,21 @@ export async function openCase(
   const content = readCaseFile(path);
   // Compare environment variables after loading, since the test file may set some. Warn even if loading fails, since a
   // missing variable may be the cause.
-  const catalog = await load({ path, plan: content.plan, engines: content.engines }).finally(() => {
+  const catalogue = await load({ path, plan: content.plan, engines: content.engines }).finally(() => {
     const names = changedVariables(content.environment ?? {}).join(', ');
     if (names !== '')
       terminal.err(`capcheck: the test reads variables that have changed since ${path} was recorded: ${names}.\n`);
   });
-  const recorded = validateCase(catalog.systems, path, content);
-  const system = systemNamed(catalog.systems, recorded.plan.system);
+  const recorded = validateCase(catalogue.systems, path, content);
+  const system = systemNamed(catalogue.systems, recorded.plan.system);
   if (recorded.migrated !== undefined) terminal.err(`capcheck: ${path} was migrated. ${recorded.migrated}\n`);
   const { codeHash } = system;
   const hashes = Object.values(recorded.engines ?? {}).map((engine) => engine.split(' ').at(-1));
   if (codeHash !== undefined && hashes.length > 0 && hashes.join() !== codeHash)
     terminal.err(`capcheck: ${path} was recorded with a different build of the program, so the run may differ.\n`);
-  if (recorded.isUnreplayable !== true) return { path, catalog, system, recorded };
+  if (recorded.isUnreplayable !== true) return { path, catalogue, system, recorded };
   terminal.err(`capcheck: ${fileBeside(path, 'history.jsonl')} is a real history, but cannot be replayed exactly.\n`);
-  return { path, catalog, system: { ...system, runner: { ...system.runner, replay: 'repeat' } }, recorded };
+  return { path, catalogue, system: { ...system, runner: { ...system.runner, replay: 'repeat' } }, recorded };
 }
 
 /** The exit code of `shrink` or `explain`. Finding a price again is no failure. */

@@ -1,6 +1,6 @@
 // Redacts what the user's own code prints in this process and in its worker threads, whose output passes through here.
 import { stripVTControlCharacters } from 'node:util';
-import type { Catalog } from '../../definition/catalog.ts';
+import type { Catalogue } from '../../definition/catalogue.ts';
 import { knownSecrets } from '../../definition/secrets/known-secrets.ts';
 import { Redactor } from '../../definition/secrets/redactor.ts';
 import type { Secrets } from '../../definition/secrets/secrets.ts';
@@ -35,13 +35,13 @@ export function redactPrints(): void {
 }
 
 /** Loads the user's files, and then prints what they have printed. */
-export async function holdingPrints(load: () => Promise<Catalog>): Promise<Catalog> {
+export async function holdingPrints(load: () => Promise<Catalogue>): Promise<Catalogue> {
   held ??= [];
   try {
-    const catalog = await load();
-    const all = catalog.defaults.flatMap(({ secrets = {} }) => (secrets === false ? [] : [secrets]));
+    const catalogue = await load();
+    const all = catalogue.defaults.flatMap(({ secrets = {} }) => (secrets === false ? [] : [secrets]));
     redactor = all.length > 0 && new Redactor(all.reduce(merge));
-    return catalog;
+    return catalogue;
   } finally {
     release();
   }

@@ -6,13 +6,13 @@ import type { BatchWorkerData } from '../../search/executors/executor.ts';
 import { runBatch, type RunOutcome } from '../../search/executors/run-batch.ts';
 import { performRecallTask, type RecallOutcome, type RecallTask } from '../../search/recall/recall-task.ts';
 import { type Probe, probe, type ProbeTask } from '../../search/shrink/probe.ts';
-import { loadCatalog } from '../../services/load-catalog.ts';
+import { loadCatalogue } from '../../services/load-catalogue.ts';
 import { hasPassed } from '../../support/deadline.ts';
 import { mapStackTraces } from '../../support/source-positions.ts';
 
 mapStackTraces();
 const { modules, deadline } = workerData as BatchWorkerData;
-const { systems } = await loadCatalog(modules);
+const { systems } = await loadCatalogue(modules);
 
 /** Entry point of a worker thread. */
 export default async function work(requests: readonly PlanRequest[]): Promise<readonly RunOutcome[]> {

@@ -2,10 +2,10 @@
 // JSON per plan.
 import { readFileSync } from 'node:fs';
 import { type DeterminismJob, runJob } from '../../search/determinism/run-job.ts';
-import { loadCatalog } from '../../services/load-catalog.ts';
+import { loadCatalogue } from '../../services/load-catalogue.ts';
 
 const job = JSON.parse(readFileSync(0, 'utf8')) as DeterminismJob;
-const { systems } = await loadCatalog(job.modules);
+const { systems } = await loadCatalogue(job.modules);
 // A run blocks the event loop, so each line must be written before the next run begins.
 await runJob(
   systems,

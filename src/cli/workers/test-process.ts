@@ -13,7 +13,7 @@ import { affordableSeeds, chooseSettings, defaultSeedsOf, systemsOf } from '../.
 import { composeHead } from '../../search/campaign/compose-head.ts';
 import { MemoryResults } from '../../search/campaign/memory-results.ts';
 import { savingLogs } from '../../search/cases/logs.ts';
-import { loadCatalog } from '../../services/load-catalog.ts';
+import { loadCatalogue } from '../../services/load-catalogue.ts';
 import { deadlineIn } from '../../support/deadline.ts';
 import { entryFile } from '../../support/package-files.ts';
 import { prepareDirectory } from '../../support/prepare-directory.ts';
@@ -41,19 +41,19 @@ async function runJob(job: TestJob, terminal: Terminal, withEngines: WithEngines
     overrides: timeLimitMillis === undefined ? {} : { timeLimitMillis },
     options: { ...(live && { live }), ...(timeLimitMillis !== undefined && { timeLimit: `${timeLimitMillis}ms` }) },
   });
-  const catalog = await holdingPrints(() => loadCatalog(withEngines(modules)));
+  const catalogue = await holdingPrints(() => loadCatalogue(withEngines(modules)));
   if (options.out !== undefined) prepareDirectory(options.out);
   const first = seeds?.[0] ?? 1;
   const preset = faults && { faults: faultListName(faults.join() || 'none') };
-  const chosen = chooseSettings(catalog, [name], { ...options, ...preset }, first, deadline);
-  const settings = settingsThatClaim(catalog, chosen, options.guarantee);
-  const systems = systemsOf(catalog, settings);
+  const chosen = chooseSettings(catalogue, [name], { ...options, ...preset }, first, deadline);
+  const settings = settingsThatClaim(catalogue, chosen, options.guarantee);
+  const systems = systemsOf(catalogue, settings);
   const last = seeds?.[1] ?? affordableSeeds(systems, settings) ?? defaultSeedsOf(systems, settings);
   const results = new MemoryResults(
-    composeHead(catalog, settings, { first, last }, { hasDefaultSeeds: seeds === undefined }),
+    composeHead(catalogue, settings, { first, last }, { hasDefaultSeeds: seeds === undefined }),
   );
   const { shrink = systems.some(({ expectedVerdict }) => expectedVerdict !== 'violated') } = options;
-  const finished = await performRuns(catalog, results, { ...options, shrink, deadline, bail: 1 }, terminal);
+  const finished = await performRuns(catalogue, results, { ...options, shrink, deadline, bail: 1 }, terminal);
   const reporters: readonly ChosenReporter[] = [
     { name: 'console', file: undefined, isVerbose: false },
     { name: 'json', file: resultFile, isVerbose: false },

@@ -122,7 +122,7 @@ export interface Timing {
 export interface CodeSource {
   /** The path of the user's module, as it was typed. */
   readonly module?: string;
-  /** In the source of a catalog: the further modules that the user has named. */
+  /** In the source of a catalogue: the further modules that the user has named. */
   readonly otherModules?: readonly string[];
   /** `--bin`, the arguments after `--` and each `--env`, as they were typed. A secret variable has only its name. */
   readonly bin?: { readonly path: string; readonly args: readonly string[]; readonly env?: readonly string[] };
@@ -132,7 +132,7 @@ export interface CodeSource {
   readonly codeHashes: readonly string[];
 }
 
-/** A system, catalog or result. If `source` is undefined, all code is bundled or was passed as an object. */
+/** A system, catalogue or result. If `source` is undefined, all code is bundled or was passed as an object. */
 export interface HasSource {
   readonly source?: CodeSource | undefined;
 }
@@ -177,7 +177,7 @@ export interface System extends Pick<FaultField, 'primaries' | 'whyImmune' | 'fa
   readonly runner: Runner;
   /** For a test: the flags that changed it. Plans record them. */
   readonly options?: RecordedOptions;
-  /** How the user referred to the system's code. Set by `loadCatalog`. */
+  /** How the user referred to the system's code. Set by `loadCatalogue`. */
   readonly source?: CodeSource | undefined;
   /** Identifies code that is not among the sources of its module, such as a compiled program. */
   readonly codeHash?: string;

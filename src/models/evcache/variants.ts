@@ -81,7 +81,7 @@ export const VARIANTS: readonly VariantDefinition[] = [
   },
   {
     name: 'no-journal',
-    bug: 'A write that did not reach every zone is acknowledged and never retried. The real EVCache accepts this trade-off.',
+    bug: 'A write that did not reach every zone is acknowledged and never retried. The real EVCache accepts this price.',
     anomaly: 'zones differ until the entry expires',
     guarantee: 'coherent-zones',
     preset: 'split-brain',

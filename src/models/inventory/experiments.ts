@@ -34,7 +34,7 @@ export const EXPERIMENTS: readonly Experiment[] = [
   {
     name: 'fail-closed',
     statement:
-      'Never overselling costs availability: a shop that is cut off from the store must turn its customers away.',
+      'The price of never overselling is availability: a shop that is cut off from the store must turn its customers away.',
     designs: [
       { label: 'the majority', situation: 'majority' },
       { label: 'the minority', situation: 'cut-off' },

@@ -10,7 +10,7 @@ import {
 } from 'capcheck/unstable/simulation';
 import { EXPERIMENTS } from './experiments.ts';
 import { ORIGINAL } from './original.ts';
-import { Catalog } from './servers/catalog.ts';
+import { Catalogue } from './servers/catalogue.ts';
 import { CLAIM } from './claim.ts';
 import { Customer } from './clients/client.ts';
 import {
@@ -80,7 +80,7 @@ export const INVENTORY: DefinedSystem<ExpiryConfig> = defineSystem({
 function buildInventory(simulation: Simulation, plan: SystemPlan, expiry: ExpiryConfig): void {
   const { topology, settings, operations } = plan;
   requirePromisedLimits(plan);
-  const catalog = Catalog.of(itemsOf(operations), settings);
+  const catalogue = Catalogue.of(itemsOf(operations), settings);
   const defaults = { shortTimeoutMicros: CLIENT_TIMEOUT_MICROS, lockLeaseMicros: LOCK_LEASE_MICROS };
   const { shortTimeoutMicros, lockLeaseMicros } = numericSettings(['shortTimeoutMicros', 'lockLeaseMicros'], {
     ...defaults,
@@ -90,7 +90,7 @@ function buildInventory(simulation: Simulation, plan: SystemPlan, expiry: Expiry
   const names = topology.servers.map(({ name }) => name);
   const spares = names.filter((name) => name.startsWith(SPARE));
   const shops = names.filter((name) => !stores.includes(name) && !spares.includes(name));
-  const config = { stores, shops, spares, catalog, lockLeaseMicros, ...expiry };
+  const config = { stores, shops, spares, catalogue, lockLeaseMicros, ...expiry };
   for (const { name, votes, ...place } of topology.servers)
     simulation.addNode(name, place, 'server', (host) => new (votes ? StockServer : ShopServer)({ host, ...config }));
   addClients(simulation, plan, (host, { home }) => {

@@ -145,7 +145,7 @@ export const VARIANTS: readonly VariantDefinition[] = [
   },
   {
     name: 'no-stale-if-error',
-    bug: 'A gateway refuses playback when it cannot refresh a catalog or billing record.',
+    bug: 'A gateway refuses playback when it cannot refresh a catalogue or billing record.',
     anomaly: 'nobody can watch while billing is down, although the gateways have the records that they need',
     guarantee: 'total-availability',
     preset: 'core-heal',

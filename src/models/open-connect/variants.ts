@@ -1,7 +1,7 @@
 import type { Task, VariantDefinition } from 'capcheck/unstable/simulation';
 import { Player, type Segment } from './clients/player.ts';
 import { Appliance } from './servers/appliance.ts';
-import { Catalog } from './servers/catalog.ts';
+import { Catalogue } from './servers/catalogue.ts';
 import { BASE_KBPS, BITRATES } from './servers/config.ts';
 import { type Manifest, type Master, type Url, urlOf } from './servers/messages.ts';
 import { Steering } from './servers/steering.ts';
@@ -65,11 +65,11 @@ export const VARIANTS: readonly VariantDefinition[] = [
   },
   {
     name: 'ignores-forecast',
-    bug: 'Appliances hosted by providers get the first titles of the catalog, whatever the predicted demand.',
+    bug: 'Appliances hosted by providers get the first titles of the catalogue, whatever the predicted demand.',
     anomaly: 'the most popular titles cross the links between providers',
     guarantee: 'sound-steering',
     overrides: [
-      class extends Catalog {
+      class extends Catalogue {
         protected override rankTitles(masters: readonly Master[]): readonly string[] {
           return masters.map(({ title }) => title);
         }

@@ -4,7 +4,7 @@ import { partialScore, scoreRuns } from '../../checkers/core/claims/scorecard.ts
 import { type CaseVerdict, type ClaimSummary, summarizeClaim } from '../../checkers/core/claims/summary.ts';
 import type { Assumption, VerdictKind } from '../../checkers/core/verdict.ts';
 import type { Spec } from '../../checkers/linearizability/spec.ts';
-import type { SpecName } from '../../checkers/linearizability/specs/catalog.ts';
+import type { SpecName } from '../../checkers/linearizability/specs/catalogue.ts';
 import type { Progress } from '../../checkers/progress/measure-progress.ts';
 import type { Run } from '../../definition/run.ts';
 import type { Claim } from '../../definition/systems/claim.ts';

@@ -1,5 +1,5 @@
 import { narrowResult } from '../../checkers/core/claims/claim-result.ts';
-import type { Catalog } from '../../definition/catalog.ts';
+import type { Catalogue } from '../../definition/catalogue.ts';
 import { systemNamed } from '../../definition/systems/look-up.ts';
 import { UsageError } from '../../support/errors.ts';
 import { parseName } from '../../support/unknown-name-error.ts';
@@ -12,14 +12,14 @@ import type { Setting } from '../plans/setting.ts';
  * @throws UnknownNameError for an unknown guarantee; UsageError when no system claims any of them
  */
 export function settingsThatClaim(
-  catalog: Catalog,
+  catalogue: Catalogue,
   settings: readonly Setting[],
   given: readonly string[] | undefined,
 ): readonly Setting[] {
   if (given === undefined) return settings;
   const claimsOf = ({ system }: Setting): readonly string[] =>
-    systemNamed(catalog.systems, system).claim.guarantees.map(({ name }) => name);
-  const known = new Set(catalog.systems.flatMap(({ claim }) => claim.guarantees.map(({ name }) => name)));
+    systemNamed(catalogue.systems, system).claim.guarantees.map(({ name }) => name);
+  const known = new Set(catalogue.systems.flatMap(({ claim }) => claim.guarantees.map(({ name }) => name)));
   const names = given.map((name) => parseName('guarantee', name, [...known]));
   const claiming = settings.filter((setting) => claimsOf(setting).some((name) => names.includes(name)));
   if (claiming.length > 0) return claiming;

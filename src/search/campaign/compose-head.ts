@@ -1,4 +1,4 @@
-import type { Catalog } from '../../definition/catalog.ts';
+import type { Catalogue } from '../../definition/catalogue.ts';
 import { presetNamed, systemNamed } from '../../definition/systems/look-up.ts';
 import { DEFAULT_SEARCH } from '../../nemesis/preset.ts';
 import { UsageError } from '../../support/errors.ts';
@@ -23,27 +23,27 @@ interface HeadOptions {
 
 /** The description of a campaign under the running code. */
 export function composeHead(
-  catalog: Catalog,
+  catalogue: Catalogue,
   settings: readonly Setting[],
   seeds: SeedRange,
   { canary, shard, hasDefaultSeeds }: HeadOptions = {},
 ): ResultsHead {
-  const shares = hasDefaultSeeds === undefined ? undefined : sharesOf(catalog, settings, hasDefaultSeeds);
+  const shares = hasDefaultSeeds === undefined ? undefined : sharesOf(catalogue, settings, hasDefaultSeeds);
   return {
     kind: 'campaign',
     format: 'capcheck-campaign/1',
-    codeVersion: codeVersion(catalog),
+    codeVersion: codeVersion(catalogue),
     settings,
     seeds,
     ...(shares && { shares }),
-    canary: canary === undefined ? null : findCanary(catalog, canary, settings),
+    canary: canary === undefined ? null : findCanary(catalogue, canary, settings),
     shard: shard ?? null,
   };
 }
 
 /** Undefined unless some model runs several presets, which means that the user chose no faults. */
 function sharesOf(
-  { systems }: Catalog,
+  { systems }: Catalogue,
   settings: readonly Setting[],
   hasDefaultSeeds: boolean,
 ): readonly number[] | undefined {
@@ -60,7 +60,7 @@ function sharesOf(
  * The setting of the canary: its variant under the preset that reveals its bug, with as many operations as the other
  * settings.
  */
-function findCanary({ defaults, variants: exported }: Catalog, given: string, settings: readonly Setting[]): Setting {
+function findCanary({ defaults, variants: exported }: Catalogue, given: string, settings: readonly Setting[]): Setting {
   if (exported.has(given))
     throw new UsageError(
       `--canary needs an injected bug that declares which guarantee it breaks; to run this export, use ${quotedFlag('--variant', given)}.`,

@@ -1,7 +1,7 @@
 // Results written by an earlier command. They are used only if the code is unchanged and produces the same runs.
 import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Catalog } from '../../definition/catalog.ts';
+import type { Catalogue } from '../../definition/catalogue.ts';
 import { requestOf } from '../../definition/plan.ts';
 import type { Run } from '../../definition/run.ts';
 import { capabilitiesOf, isExact, systemNamed } from '../../definition/systems/look-up.ts';
@@ -27,17 +27,17 @@ export function findResults(given: string): string {
  *
  * @throws UsageError for other results of another code version; ResultsFileError for an invalid file
  */
-export function readResultsFile(catalog: Catalog, path: string): ResultsFile {
+export function readResultsFile(catalogue: Catalogue, path: string): ResultsFile {
   const file = ResultsFile.read(path);
-  return isOfEarlierRelease(file.head.codeVersion) ? file : ofThisCode(catalog, file);
+  return isOfEarlierRelease(file.head.codeVersion) ? file : ofThisCode(catalogue, file);
 }
 
 /**
  * Checks that a results file was written by the current code version, and returns it.
  * @throws UsageError if the version differs. The file is closed first.
  */
-export function ofThisCode(catalog: Catalog, file: ResultsFile): ResultsFile {
-  const version = codeVersion(catalog);
+export function ofThisCode(catalogue: Catalogue, file: ResultsFile): ResultsFile {
+  const version = codeVersion(catalogue);
   if (file.head.codeVersion === version) return file;
   file.close();
   if (withoutTestIdentity(file.head.codeVersion) === withoutTestIdentity(version))
@@ -55,7 +55,7 @@ export function ofThisCode(catalog: Catalog, file: ResultsFile): ResultsFile {
  * deterministic system, except for models.
  * @throws UsageError if a file or a run differs, or if the files are unknown
  */
-export async function confirmResults({ systems }: Catalog, file: ResultsFile): Promise<void> {
+export async function confirmResults({ systems }: Catalogue, file: ResultsFile): Promise<void> {
   const outdated = (reason: string): Error =>
     new UsageError(`${file.path} ${reason} Start again with a different --out.`);
   const repeated = new Map<System, Run>();

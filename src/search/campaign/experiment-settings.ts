@@ -1,5 +1,5 @@
 // The runs of an experiment.
-import type { Catalog } from '../../definition/catalog.ts';
+import type { Catalogue } from '../../definition/catalogue.ts';
 import { designOf, withSettings } from '../../definition/systems/designs.ts';
 import {
   checkExperiment,
@@ -15,20 +15,24 @@ import { chooseSettings } from './choose-settings.ts';
 import { sidesOf } from './experiment-sides.ts';
 
 /** The faults of an experiment, as runs of the system itself. */
-export function settingsOfFaults(catalog: Catalog, system: System, experiment: DesignExperiment): readonly Setting[] {
+export function settingsOfFaults(
+  catalogue: Catalogue,
+  system: System,
+  experiment: DesignExperiment,
+): readonly Setting[] {
   const { operations: ops } = experiment;
   const faults = faultListName(faultsNameOf(experiment));
-  return chooseSettings(catalog, [system.name], { faults, ...(ops !== undefined && { ops }) });
+  return chooseSettings(catalogue, [system.name], { faults, ...(ops !== undefined && { ops }) });
 }
 
 /** @throws UsageError if a design or the faults can't be built */
 export function settingsOfExperiment(
-  catalog: Catalog,
+  catalogue: Catalogue,
   system: System,
   experiment: DesignExperiment,
 ): readonly Setting[] {
   checkExperiment(experiment, system);
-  const common = settingsOfFaults(catalog, system, experiment);
+  const common = settingsOfFaults(catalogue, system, experiment);
   const sides = new Map(sidesOf(system, experiment).map((side) => [subjectKey(side.subject), side]));
   return [...sides.values()].flatMap(({ subject, settings }) => {
     const own = common.map((setting) => ({ ...setting, ...subject }));

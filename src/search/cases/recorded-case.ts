@@ -1,5 +1,5 @@
 import { withImplicit } from '../../checkers/core/claims/history-claim.ts';
-import type { Catalog } from '../../definition/catalog.ts';
+import type { Catalogue } from '../../definition/catalogue.ts';
 import type { Plan } from '../../definition/plan.ts';
 import type { Run, SimulateOptions } from '../../definition/run.ts';
 import { isExact } from '../../definition/systems/look-up.ts';
@@ -15,7 +15,7 @@ import { CaseError, type CaseFile, isEdited } from './case-file.ts';
 /** A case file, with the system that runs it. */
 export interface OpenedCase {
   readonly path: string;
-  readonly catalog: Catalog;
+  readonly catalogue: Catalogue;
   readonly system: System;
   readonly recorded: CaseFile;
 }
@@ -25,7 +25,10 @@ export interface OpenedCase {
  * @throws CaseError if the system or a checker fails on a plan that may have been edited, or if a store uses different
  *   software than in the recording
  */
-export async function runCase(opened: Omit<OpenedCase, 'catalog'>, options: SimulateOptions = {}): Promise<CheckedRun> {
+export async function runCase(
+  opened: Omit<OpenedCase, 'catalogue'>,
+  options: SimulateOptions = {},
+): Promise<CheckedRun> {
   const { path, recorded } = opened;
   const checked = await runRecordedPlan(opened, options);
   const nameOf = (engine: string): string | undefined => engine.split(' ')[0];
@@ -48,7 +51,7 @@ export function changedEngines(recorded: CaseFile, run: Run): readonly { role: s
 }
 
 async function runRecordedPlan(
-  { system, path, recorded }: Omit<OpenedCase, 'catalog'>,
+  { system, path, recorded }: Omit<OpenedCase, 'catalogue'>,
   options: SimulateOptions,
 ): Promise<CheckedRun> {
   try {

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { constants, deflateSync, inflateSync } from 'node:zlib';
 import type { VerdictKind } from '../../checkers/core/verdict.ts';
-import type { Module } from '../../definition/catalog.ts';
+import type { Module } from '../../definition/catalogue.ts';
 import type { PlanRequest } from '../../definition/plan.ts';
 import { systemNamed } from '../../definition/systems/look-up.ts';
 import type { System } from '../../definition/systems/system.ts';

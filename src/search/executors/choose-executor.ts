@@ -1,6 +1,6 @@
 import { availableParallelism } from 'node:os';
 import { setImmediate } from 'node:timers/promises';
-import type { Catalog } from '../../definition/catalog.ts';
+import type { Catalogue } from '../../definition/catalogue.ts';
 import { capabilitiesOf } from '../../definition/systems/look-up.ts';
 import type { System } from '../../definition/systems/system.ts';
 import { hasPassed } from '../../support/deadline.ts';
@@ -38,7 +38,7 @@ export function chooseWorkers({ workers = availableParallelism() }: ExecutorOpti
 
 /** Creates an executor that uses worker threads, or the calling thread if there is only one worker or one run. */
 export function localExecutor(
-  { systems, modules }: Catalog,
+  { systems, modules }: Catalogue,
   workers: number,
   runs: number,
   limits: RunLimits = {},
@@ -55,12 +55,12 @@ export function localExecutor(
  * only after that run's result is reported, since it may end the search.
  */
 export function executorAfterPreflight(
-  catalog: Catalog,
+  catalogue: Catalogue,
   workers: number,
   runs: number,
   limits: RunLimits = {},
 ): Executor {
-  const here = inPlaceExecutor(catalog.systems, undefined, limits.interrupt);
+  const here = inPlaceExecutor(catalogue.systems, undefined, limits.interrupt);
   const threads = Math.min(workers, runs - 1);
   if (threads <= 1) return here;
   let first: ReturnType<Executor['perform']> | undefined;
@@ -75,14 +75,14 @@ export function executorAfterPreflight(
       await setImmediate();
       return signal.aborted
         ? []
-        : (others ??= threadExecutor(catalog.modules, threads, limits)).perform(batch, signal, onEarlyFailure);
+        : (others ??= threadExecutor(catalogue.modules, threads, limits)).perform(batch, signal, onEarlyFailure);
     },
     close: async () => others?.close(),
   };
 }
 
 /** A prober for exact runs: on threads or, for one thread, in the calling thread. */
-export function chooseProber({ modules }: Catalog, system: System, options: ExecutorOptions): Prober {
+export function chooseProber({ modules }: Catalogue, system: System, options: ExecutorOptions): Prober {
   const workers = chooseWorkers(options);
   if (workers === 1) return inPlaceProber(system);
   const start = (): Prober => threadProber(modules, workers);

@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
 import type { Piscina } from 'piscina';
-import type { Module } from '../../definition/catalog.ts';
+import type { Module } from '../../definition/catalogue.ts';
 import type { PlanRequest } from '../../definition/plan.ts';
 import type { System } from '../../definition/systems/system.ts';
 import { INTERRUPT_GRACE_MILLIS } from '../../support/deadline.ts';
@@ -95,7 +95,7 @@ type Pool = Piscina<readonly PlanRequest[], readonly RunOutcome[]>;
  * An executor that runs plans on worker threads. Each batch is a single run, so results arrive promptly. The messaging
  * overhead is small next to a run's tens of milliseconds.
  *
- * @param modules the files that export the systems, as for `loadCatalog`
+ * @param modules the files that export the systems, as for `loadCatalogue`
  * @param worker the threads' entry point
  */
 export function threadExecutor(

@@ -10,7 +10,7 @@ import {
 import type { HistoryPart } from '../../checkers/linearizability/partition.ts';
 import { joinFindings, partsOf } from '../../checkers/linearizability/parts.ts';
 import type { LinearizabilityResult } from '../../checkers/linearizability/result.ts';
-import { type SpecName, specOf } from '../../checkers/linearizability/specs/catalog.ts';
+import { type SpecName, specOf } from '../../checkers/linearizability/specs/catalogue.ts';
 import type { Columns } from '../../history/columns.ts';
 import type { ReadOptions } from '../../history/input.ts';
 import { readColumns, readHistory, readOperations } from '../../history/read.ts';

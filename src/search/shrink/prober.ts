@@ -1,5 +1,5 @@
 import { setImmediate } from 'node:timers/promises';
-import type { Module } from '../../definition/catalog.ts';
+import type { Module } from '../../definition/catalogue.ts';
 import type { System } from '../../definition/systems/system.ts';
 import { entryFile, PROGRAMS } from '../../support/package-files.ts';
 import { awaitUntilStopped } from '../../support/stop.ts';
@@ -40,7 +40,7 @@ export function inPlaceProber(system: System, start?: () => Prober): Prober {
 /**
  * A prober that runs on threads. The caller must close it.
  *
- * @param modules the files that export the systems, as for `loadCatalog`
+ * @param modules the files that export the systems, as for `loadCatalogue`
  */
 export function threadProber(modules: readonly Module[], workers: number): Prober {
   const options = { name: 'probeTask', workerData: { modules } };

@@ -51,7 +51,7 @@ export interface ShrunkRun extends CheckedRun {
  * rerun.
  */
 export async function shrinkCase(
-  { system, catalog, recorded: { plan } }: OpenedCase,
+  { system, catalogue, recorded: { plan } }: OpenedCase,
   options: ShrinkCaseOptions,
 ): Promise<ShrunkRun | undefined> {
   const { signature, caseFile, repeat, firstRun } = options;
@@ -76,7 +76,7 @@ export async function shrinkCase(
     ? new ShrinkJournal(`${caseFile.replace(/\.json$/, '')}.journal`, plan, signature, codeVersion(system))
     : undefined;
   const prober = isExact(system)
-    ? chooseProber(catalog, system, options)
+    ? chooseProber(catalogue, system, options)
     : repeatingProber(system, {
         ...repeat!,
         signal,

@@ -12,7 +12,7 @@ import {
   linearizable,
   type LinearizableOptions,
 } from '../../checkers/linearizability/linearizable.ts';
-import { specOf } from '../../checkers/linearizability/specs/catalog.ts';
+import { specOf } from '../../checkers/linearizability/specs/catalogue.ts';
 import { setFull } from '../../checkers/set-full/check-set-full.ts';
 import { UNIQUE_IDS } from '../../checkers/unique-ids/check-unique-ids.ts';
 import type { NoOptions } from '../../support/options.ts';

@@ -8,7 +8,7 @@ import {
   checkLinearizabilityOfColumns,
 } from '../../../src/checkers/linearizability/check-linearizability.ts';
 import { checkWithPorcupine } from '../../../src/checkers/linearizability/second-opinion.ts';
-import { type SpecName, specNames, specOf } from '../../../src/checkers/linearizability/specs/catalog.ts';
+import { type SpecName, specNames, specOf } from '../../../src/checkers/linearizability/specs/catalogue.ts';
 import type { Columns } from '../../../src/history/columns.ts';
 import type { History } from '../../../src/history/history.ts';
 import { HistoryError } from '../../../src/history/history-error.ts';

@@ -1,6 +1,6 @@
 import type { Verdict, VerdictKind } from '../../../src/checkers/core/verdict.ts';
 import { linearizable } from '../../../src/checkers/linearizability/linearizable.ts';
-import { type SpecName, specOf } from '../../../src/checkers/linearizability/specs/catalog.ts';
+import { type SpecName, specOf } from '../../../src/checkers/linearizability/specs/catalogue.ts';
 import { History } from '../../../src/history/history.ts';
 import { monitorAll, onSeparateKeys, prefixOf } from '../online.ts';
 import { Random } from './random.ts';

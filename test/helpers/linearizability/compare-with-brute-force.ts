@@ -2,7 +2,7 @@ import { columnsOf } from '../../../src/history/columns.ts';
 import type { History } from '../../../src/history/history.ts';
 import { checkColumns, verdictOn } from '../../../src/checkers/linearizability/check-linearizability.ts';
 import type { Spec } from '../../../src/checkers/linearizability/spec.ts';
-import { type SpecName, specOf } from '../../../src/checkers/linearizability/specs/catalog.ts';
+import { type SpecName, specOf } from '../../../src/checkers/linearizability/specs/catalogue.ts';
 import { hasOrder } from './brute-force.ts';
 import { type HistoryShape, randomHistory, type Subject } from './random-history.ts';
 import { Random } from './random.ts';

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import type { VerdictKind } from '../../../src/checkers/core/verdict.ts';
 import { linearizable } from '../../../src/checkers/linearizability/linearizable.ts';
-import type { SpecName } from '../../../src/checkers/linearizability/specs/catalog.ts';
+import type { SpecName } from '../../../src/checkers/linearizability/specs/catalogue.ts';
 import type { History } from '../../../src/history/history.ts';
 import { readHistory } from '../../../src/history/read.ts';
 import { findCorpus } from '../corpora.ts';

@@ -2,7 +2,7 @@ import { ValueNumbers } from '../../../src/checkers/linearizability/call-table.t
 import { type Subhistory, subhistoryOf } from '../../../src/checkers/linearizability/explain/subhistory.ts';
 import { partitionCalls } from '../../../src/checkers/linearizability/partition.ts';
 import { MemoizedModel } from '../../../src/checkers/linearizability/search/memoized-model.ts';
-import { type SpecName, specOf } from '../../../src/checkers/linearizability/specs/catalog.ts';
+import { type SpecName, specOf } from '../../../src/checkers/linearizability/specs/catalogue.ts';
 import type { Columns } from '../../../src/history/columns.ts';
 
 /** All calls of a history on one object. */

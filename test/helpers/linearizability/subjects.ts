@@ -1,4 +1,4 @@
-import { type SpecName, specOf } from '../../../src/checkers/linearizability/specs/catalog.ts';
+import { type SpecName, specOf } from '../../../src/checkers/linearizability/specs/catalogue.ts';
 import { conditionalSubject } from './conditional-subject.ts';
 import type { Subject } from './random-history.ts';
 import type { Random } from './random.ts';

@@ -1,5 +1,5 @@
 import { partitionCalls } from '../../../src/checkers/linearizability/partition.ts';
-import { type SpecName, specOf } from '../../../src/checkers/linearizability/specs/catalog.ts';
+import { type SpecName, specOf } from '../../../src/checkers/linearizability/specs/catalogue.ts';
 import { ValueNumbers } from '../../../src/checkers/linearizability/call-table.ts';
 import { historyOf } from './history-of.ts';
 import { linesOf } from './lines-of.ts';

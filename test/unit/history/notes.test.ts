@@ -1,7 +1,7 @@
 import { Readable } from 'node:stream';
 import { describe, expect, test } from 'vitest';
 import { createMonitor } from '../../../src/checkers/core/online/monitor.ts';
-import { specNames, specOf } from '../../../src/checkers/linearizability/specs/catalog.ts';
+import { specNames, specOf } from '../../../src/checkers/linearizability/specs/catalogue.ts';
 import { columnsOf } from '../../../src/history/columns.ts';
 import { mayBeNote } from '../../../src/history/notes.ts';
 import { historyFrom, type OperationRecord, readColumns, readHistory } from '../../../src/history/read.ts';

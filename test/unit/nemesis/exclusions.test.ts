@@ -8,7 +8,7 @@ import type { TestDefinition } from '../../../src/services/definition/tests/test
 import { liveSystem } from '../../../src/services/live/live-system.ts';
 import { serviceSystem } from '../../../src/services/simulated/service-system.ts';
 import { counter } from '../../../src/workloads/catalogue/objects.ts';
-import { CATALOG, systemNamed } from '../../helpers/bundled.ts';
+import { CATALOGUE, systemNamed } from '../../helpers/bundled.ts';
 import { serviceTest } from '../../helpers/service-test.ts';
 
 test.each([
@@ -57,7 +57,7 @@ test.each(['everything', 'dead-node', 'fault-in-fault', 'never-heals', 'core-hea
 
 test('an exclusion applies to the default search of a model', () => {
   const presetsUnder = (faults: string): readonly string[] =>
-    chooseSettings(CATALOG, ['dynamo'], { faults }).map(({ preset }) => preset);
+    chooseSettings(CATALOGUE, ['dynamo'], { faults }).map(({ preset }) => preset);
   const presets = presetsUnder('default+-partition');
   expect(presets).toEqual(['none', 'everything+-partition']);
   expect(presetsUnder('-partition')).toEqual(presets);

@@ -5,7 +5,7 @@ import { rejectionsOf, withRejectedCalls } from '../rejections.ts';
 import type { SeparateValues, Spec } from '../spec.ts';
 import { withOrderedEntries } from '../spec-hints/ordered-entries.ts';
 import { trustsHints, withoutHints } from '../spec-hints/without-hints.ts';
-import { isBuiltInSpec, specOf } from '../specs/catalog.ts';
+import { isBuiltInSpec, specOf } from '../specs/catalogue.ts';
 import type { TrackedCall } from './tracked-call.ts';
 
 export type OnlineOptions = LinearizabilityOptions & { readonly independent?: boolean };

@@ -2,7 +2,7 @@
 // the built-in specs are tested against brute force. A custom spec's hints may be false, so no verdict may rest on them.
 import { describeState } from '../explain/cite-call.ts';
 import type { Call, Spec } from '../spec.ts';
-import { isBuiltInSpec, type SpecName } from '../specs/catalog.ts';
+import { isBuiltInSpec, type SpecName } from '../specs/catalogue.ts';
 import { visibleContentOf } from '../state-equality.ts';
 import { isReadOnly } from '../states.ts';
 

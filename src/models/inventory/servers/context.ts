@@ -1,6 +1,6 @@
 import { boundedClock, type LogOwner, type NotLeading, ReplicatedLog } from 'capcheck/unstable/parts';
 import type { Host } from 'capcheck/unstable/simulation';
-import type { Catalog } from './catalog.ts';
+import type { Catalogue } from './catalogue.ts';
 import { CLOCK_ERROR_MICROS } from './config.ts';
 import type { InventoryMessage } from './messages.ts';
 
@@ -22,7 +22,7 @@ export interface Context extends ExpiryConfig {
   readonly shops: readonly string[];
   /** Extra shops that run only when the load is high. */
   readonly spares: readonly string[];
-  readonly catalog: Catalog;
+  readonly catalogue: Catalogue;
   readonly lockLeaseMicros: number;
 }
 

@@ -1,5 +1,5 @@
 import { Component } from 'capcheck/unstable/parts';
-import { type Catalog, counterOf } from './catalog.ts';
+import { type Catalogue, counterOf } from './catalogue.ts';
 import { endOf, isHolding, type Order, type Reservation, reservationOf, type Reserve } from './messages.ts';
 import { ANY_TIME, type Draft, type HeldStripe, type TimeWindow } from './stripes.ts';
 
@@ -17,7 +17,7 @@ export type Decision =
  * Decides how to execute an order, based on the shop's copy of the stripe (the counters and reservations under one
  * lock). Every final rejection is backed by a durable record, so that a delayed duplicate gets the same answer.
  */
-export class Decider extends Component<{ catalog: Catalog; held: HeldStripe }> {
+export class Decider extends Component<{ catalogue: Catalogue; held: HeldStripe }> {
   /**
    * @param isSoldOut whether the store has confirmed, since the order arrived, that all the item's counters together
    *   have too few units
@@ -77,7 +77,7 @@ export class Decider extends Component<{ catalog: Catalog; held: HeldStripe }> {
 
   #newRow(order: Order, units: number): Reservation {
     const { item } = order;
-    const lifeMicros = this.catalog.lifeOf(item);
+    const lifeMicros = this.catalogue.lifeOf(item);
     return { reservation: reservationOf(order), item, units, lifeMicros, status: 'held', madeAt: null, endedBy: null };
   }
 
@@ -88,7 +88,7 @@ export class Decider extends Component<{ catalog: Catalog; held: HeldStripe }> {
   }
 
   #counterOf({ item, reservation }: Reservation): { readonly counter: string; readonly free: number } {
-    const counter = counterOf(item, this.catalog.shardOf(item, reservation));
+    const counter = counterOf(item, this.catalogue.shardOf(item, reservation));
     return { counter, free: this.held.free.get(counter) ?? 0 };
   }
 }

@@ -59,13 +59,13 @@ export class Scaling extends Component<Context & { stripes: Stripes }> {
   }
 
   *#scaleInWhenQuiet(): Task<void> {
-    const { host, catalog } = this;
+    const { host, catalogue } = this;
     do yield* host.sleep(WINDOW_MICROS);
     while (this.#recentOrders().length >= SCALE_IN_BELOW);
     this.#state = 'draining';
     host.sometimes('inventory: a spare shop that has served orders is scaled in', this.#orderTimes.length > 0);
     yield* this.drain();
-    for (let stripe = 0; stripe < catalog.stripes; stripe++) yield* this.stripes.release(stripe);
+    for (let stripe = 0; stripe < catalogue.stripes; stripe++) yield* this.stripes.release(stripe);
     this.#state = 'stopped';
   }
 

@@ -1,6 +1,6 @@
 import { childContext, Component, Connections } from 'capcheck/unstable/parts';
 import type { Future, Program, Request, Task } from 'capcheck/unstable/simulation';
-import { counterOf } from './catalog.ts';
+import { counterOf } from './catalogue.ts';
 import { YIELD_TRY_MICROS } from './config.ts';
 import type { Context } from './context.ts';
 import {
@@ -111,7 +111,7 @@ export class ShopServer extends Component<Context> implements Program {
 
   /** Executes an order under the lock of its stripe. */
   *#attempt(order: Order, isSoldOut = false): Task<Attempt> {
-    const stripe = this.catalog.stripeFor(order.item, reservationOf(order));
+    const stripe = this.catalogue.stripeFor(order.item, reservationOf(order));
     if (order.kind === 'expire') this.#expiring.add(order.reservation);
     yield* this.#stripes.lock([stripe]);
     if (order.kind === 'expire') this.#expiring.delete(order.reservation);
@@ -125,7 +125,7 @@ export class ShopServer extends Component<Context> implements Program {
     this.#scaling.count(held.stripe);
 
     // Base the decision on this shop's copy of the stripe, which is up to date unless the lock has been lost.
-    const decision = new Decider({ catalog: this.catalog, held }).decide(order, isSoldOut);
+    const decision = new Decider({ catalogue: this.catalogue, held }).decide(order, isSoldOut);
     if (decision.do === 'gather') return MUST_GATHER;
 
     // The write carries the fencing token, so the store rejects it if the lock has been lost.
@@ -161,10 +161,10 @@ export class ShopServer extends Component<Context> implements Program {
    * Returns true once the counter has enough units or the others are empty, and false if a move could not be confirmed.
    */
   *#gather({ item, request, units }: Reserve): Task<boolean> {
-    const shard = this.catalog.shardOf(item, request);
-    for (const other of this.catalog.shardsOf(item)) {
+    const shard = this.catalogue.shardOf(item, request);
+    for (const other of this.catalogue.shardsOf(item)) {
       if (other === shard) continue;
-      const both = [this.catalog.stripeOf(item, shard), this.catalog.stripeOf(item, other)] as const;
+      const both = [this.catalogue.stripeOf(item, shard), this.catalogue.stripeOf(item, other)] as const;
       yield* this.#stripes.lock(both);
       const to = yield* this.#holdAnyway(both[0]);
       const from = to === undefined ? undefined : yield* this.#holdAnyway(both[1]);

@@ -27,7 +27,7 @@ const STOCK_LOG = 'stock';
 /** A replica of the store: the state machine of counters and reservations above a replicated log. */
 export class StockReplica extends Component<StoreContext> implements LogOwner {
   readonly log: ReplicatedLog = openLog(this, STOCK_LOG, this);
-  readonly table: StockTable = new StockTable(this.catalog);
+  readonly table: StockTable = new StockTable(this.catalogue);
   readonly #clock: IntervalClock = boundedClock(this.host, this.clockErrorMicros);
   readonly #expirer = new Expirer({ host: this.host, clock: this.#clock, table: this.table, shops: this.shops });
   /** Outcomes of commands that this server proposed. */

@@ -36,12 +36,12 @@ export class StockServer extends Component<Context> implements Program {
   }
 
   report(): void {
-    const levels = this.catalog.items.map((item) => this.#stock.table.read(item));
+    const levels = this.catalogue.items.map((item) => this.#stock.table.read(item));
     this.host.observe('stock-levels', { applied: this.#stock.log.chosenUpTo, levels });
   }
 
   describeState(): Readonly<Record<string, unknown>> {
-    const available = this.catalog.items.map((item) => [item, this.#stock.table.read(item).available] as const);
+    const available = this.catalogue.items.map((item) => [item, this.#stock.table.read(item).available] as const);
     return { applied: this.#stock.log.chosenUpTo, available: new Map(available) };
   }
 }

@@ -1,4 +1,4 @@
-import { type Catalog, counterOf } from './catalog.ts';
+import { type Catalogue, counterOf } from './catalogue.ts';
 import { isHolding, type Reservation, type StockReading, type StripeChange, type StripeContents } from './messages.ts';
 
 /** A record of the store's log. `id` identifies the request of the proposing server. */
@@ -21,17 +21,20 @@ class Stripe {
 
 /** The replicated state machine of the store. */
 export class StockTable {
-  readonly #catalog: Catalog;
+  readonly #catalogue: Catalogue;
   readonly #stripes: readonly Stripe[];
   /** Reservations that currently hold units. */
   readonly #holding = new Map<string, Reservation>();
 
-  constructor(catalog: Catalog) {
-    this.#catalog = catalog;
-    this.#stripes = Array.from({ length: catalog.stripes }, () => new Stripe());
-    for (const item of catalog.items)
-      for (const shard of catalog.shardsOf(item))
-        this.#stripes[catalog.stripeOf(item, shard)]!.free.set(counterOf(item, shard), catalog.openingOf(item, shard));
+  constructor(catalogue: Catalogue) {
+    this.#catalogue = catalogue;
+    this.#stripes = Array.from({ length: catalogue.stripes }, () => new Stripe());
+    for (const item of catalogue.items)
+      for (const shard of catalogue.shardsOf(item))
+        this.#stripes[catalogue.stripeOf(item, shard)]!.free.set(
+          counterOf(item, shard),
+          catalogue.openingOf(item, shard),
+        );
   }
 
   get holding(): ReadonlyMap<string, Reservation> {
@@ -65,18 +68,18 @@ export class StockTable {
     const reserved: (readonly [string, number])[] = [];
     const sold: (readonly [string, number])[] = [];
     let available = 0;
-    for (const shard of this.#catalog.shardsOf(item)) {
-      const { free } = this.#stripes[this.#catalog.stripeOf(item, shard)]!;
+    for (const shard of this.#catalogue.shardsOf(item)) {
+      const { free } = this.#stripes[this.#catalogue.stripeOf(item, shard)]!;
       available += free.get(counterOf(item, shard)) ?? 0;
     }
-    const stripes = new Set(this.#catalog.shardsOf(item).map((shard) => this.#catalog.stripeOf(item, shard)));
+    const stripes = new Set(this.#catalogue.shardsOf(item).map((shard) => this.#catalogue.stripeOf(item, shard)));
     for (const stripe of stripes)
       for (const row of this.#stripes[stripe]!.reservations.values()) {
         if (row.item !== item) continue;
         if (isHolding(row)) reserved.push([row.reservation, row.units]);
         else if (row.status === 'sold') sold.push([row.reservation, row.units]);
       }
-    return { item, stock: this.#catalog.stockOf(item), available, reserved, sold };
+    return { item, stock: this.#catalogue.stockOf(item), available, reserved, sold };
   }
 
   #open(stripe: number, token: number): boolean {

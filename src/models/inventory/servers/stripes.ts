@@ -63,7 +63,7 @@ export class Stripes extends Component<Context> {
   readonly #locks = new LeaderSession<LockMessage>(this.host, this.stores);
   readonly #store = new LeaderSession<StoreMessage>(this.host, this.stores);
   readonly #held = new Map<number, HeldStripe>();
-  readonly #mutexes = Array.from({ length: this.catalog.stripes }, (_, i) => new Mutex(this.host, `stripe ${i}`));
+  readonly #mutexes = Array.from({ length: this.catalogue.stripes }, (_, i) => new Mutex(this.host, `stripe ${i}`));
   /** Last known contents of each stripe. */
   protected readonly known: Map<number, HeldStripe> = new Map();
   #isRenewing = false;
@@ -103,7 +103,7 @@ export class Stripes extends Component<Context> {
 
   *#acquire(stripe: number): Task<HeldStripe | { readonly holder: string } | undefined> {
     // A shop that reaches only the lock service would keep taking the lock away from those that can use it.
-    if (this.#isStoreSilent) yield* this.askStore({ kind: 'read-item', item: this.catalog.items[0]! });
+    if (this.#isStoreSilent) yield* this.askStore({ kind: 'read-item', item: this.catalogue.items[0]! });
     if (this.#isStoreSilent) return undefined;
 
     // Acquire the lock. Each grant comes with a higher fencing token.

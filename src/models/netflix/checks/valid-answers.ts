@@ -17,7 +17,7 @@ import {
   type Verdict,
 } from 'capcheck/unstable/checkers';
 
-/** The promised encoding of each title. Not taken from the servers' catalog, which may be wrong. */
+/** The promised encoding of each title. Not taken from the servers' catalogue, which may be wrong. */
 const ENCODINGS: Readonly<Record<string, string>> = {
   crown: '4k-hdr',
   dark: '4k',

@@ -37,7 +37,7 @@ export const SCALING_MICROS = 3_000_000;
 export const RETRY_PERCENT = 20;
 export const RETRY_RESERVE = 3;
 
-/** How long a gateway serves a cached catalog or billing record before refreshing it. */
+/** How long a gateway serves a cached catalogue or billing record before refreshing it. */
 export const FRESH_MICROS = 5_000_000;
 /** How long playback waits for a record after a cache miss. */
 export const MISS_MICROS = 50_000;

@@ -34,11 +34,11 @@ export class Gateway extends Component<GatewayContext> implements Configurable {
   readonly #admissions = new Map<string, Future<boolean>>();
   readonly #registry = new Registry(this.host, this.profileServers.near);
   readonly #profiles = this.#dependency('profiles');
-  readonly #catalogService = this.#dependency('catalog');
+  readonly #catalogueService = this.#dependency('catalog');
   readonly #billingService = this.#dependency('billing');
-  readonly #catalog = new EdgeCache<string>({
+  readonly #catalogue = new EdgeCache<string>({
     host: this.host,
-    fetch: (title) => this.#catalogService.call({ kind: 'get-encoding', title }),
+    fetch: (title) => this.#catalogueService.call({ kind: 'get-encoding', title }),
   });
   readonly #billing = new EdgeCache<number>({
     host: this.host,
@@ -82,7 +82,7 @@ export class Gateway extends Component<GatewayContext> implements Configurable {
       case 'play':
         return yield* this.play(
           message,
-          yield* this.#catalog.get(message.title),
+          yield* this.#catalogue.get(message.title),
           yield* this.#billing.get(message.profile),
         );
       case 'browse':

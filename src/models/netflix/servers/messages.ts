@@ -97,7 +97,7 @@ export interface Consume extends Message<'consume', true> {
   readonly previous: View | null;
 }
 
-/** Gateway → the catalog, which runs on the profile servers. */
+/** Gateway → the catalogue, which runs on the profile servers. */
 export interface GetEncoding extends Message<'get-encoding', string> {
   readonly title: string;
 }

@@ -10,7 +10,7 @@ export function isEmbedded(name: string): boolean {
   return name.startsWith('isp-');
 }
 
-/** Whether an appliance is at an internet exchange, with room for the whole catalog. */
+/** Whether an appliance is at an internet exchange, with room for the whole catalogue. */
 export function isExchange(name: string): boolean {
   return name.startsWith('ix-');
 }
@@ -18,7 +18,7 @@ export function isExchange(name: string): boolean {
 export const EMBEDDED_TITLES = 2;
 
 export const TITLES: readonly string[] = ['crown', 'dark', 'ozark', 'roma'];
-/** The initial catalog. Appliances come with its base files preloaded. */
+/** The initial catalogue. Appliances come with its base files preloaded. */
 export const FIRST_MASTERS: readonly Master[] = TITLES.map((title) => ({
   title,
   version: 0,

@@ -4,7 +4,7 @@ import { stateAsData } from '../../../checkers/linearizability/explain/cite-call
 import { linearizableRegisters, REGISTER_SPEC } from '../../../checkers/linearizability/linearizable-registers.ts';
 import { invokedName, withRejectedCalls } from '../../../checkers/linearizability/rejections.ts';
 import type { Spec } from '../../../checkers/linearizability/spec.ts';
-import { type SpecName, specOf } from '../../../checkers/linearizability/specs/catalog.ts';
+import { type SpecName, specOf } from '../../../checkers/linearizability/specs/catalogue.ts';
 import { withExtraOperations } from '../../../checkers/linearizability/specs/extra-operations.ts';
 import { keyed, StateNumbers } from '../../../checkers/linearizability/states.ts';
 import type { History, Invocation } from '../../../history/history.ts';

@@ -5,7 +5,7 @@ import { readdirSync, statSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import type { Finished } from '../../../actions/run/finish.ts';
 import { performRuns } from '../../../actions/run/perform-runs.ts';
-import type { Catalog } from '../../../definition/catalog.ts';
+import type { Catalogue } from '../../../definition/catalogue.ts';
 import { requestOf } from '../../../definition/plan.ts';
 import type { Run, RunOutput } from '../../../definition/run.ts';
 import type { System } from '../../../definition/systems/system.ts';
@@ -84,7 +84,7 @@ export function readShards(paths: readonly string[]): readonly SavedShard[] {
  * @throws UsageError unless all shards come from the same test, with the current baseline, and with the current code or that of one earlier release
  */
 export async function mergeShards(
-  catalog: Catalog,
+  catalogue: Catalogue,
   shards: readonly SavedShard[],
   out: string,
   terminal: Terminal,
@@ -93,7 +93,7 @@ export async function mergeShards(
     codeVersion: stored,
     run: { plan },
   } = shards[0]!;
-  const system = catalog.systems.find(({ name }) => name === plan.system);
+  const system = catalogue.systems.find(({ name }) => name === plan.system);
   if (system === undefined)
     throw new UsageError(`the shards belong to the test ${plan.system}; pass the test file with --module.`);
   for (const shard of shards) checkShard(shard, shards, system);
@@ -109,9 +109,9 @@ export async function mergeShards(
     shards.map(({ run }) => run),
     'shard',
   );
-  const merged = { ...catalog, systems: [{ ...system, runner: { ...system.runner, run: () => joined } }] };
+  const merged = { ...catalogue, systems: [{ ...system, runner: { ...system.runner, run: () => joined } }] };
   const setting = settingOf(requestOf({ ...plan, operations: 0 }));
-  const head = composeHead(catalog, [setting], { first: plan.seed, last: plan.seed });
+  const head = composeHead(catalogue, [setting], { first: plan.seed, last: plan.seed });
   const results = new MemoryResults(isOfEarlierRelease(stored) ? { ...head, codeVersion: stored } : head);
   const finished = await performRuns(merged, results, { out }, terminal);
   return missing.length === 0 ? finished : { ...finished, ended: 'incomplete' };

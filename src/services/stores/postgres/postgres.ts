@@ -172,7 +172,7 @@ function serve(
       try {
         return describeLockWaits(server.lockWaits(), hostsByPid);
       } catch (error) {
-        // Listing locks can fail if the service has used up all connections or locked a catalog. The run must still get
+        // Listing locks can fail if the service has used up all connections or locked a catalogue. The run must still get
         // its verdict.
         if (error instanceof DatabaseError) return [`the locks cannot be listed: ${error.message}.`];
         if (error instanceof ServiceError) return ['the locks cannot be listed: the server does not answer.'];

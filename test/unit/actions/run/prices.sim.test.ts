@@ -19,14 +19,14 @@ const CALM = { system: 'dynamo', variant: null, preset: 'none', outsideFaultMode
 
 /** Runs a system that is not bundled, with a report. Returns the exit code and the cells of its row. */
 async function report(system: System, out: string, isPartitioned: boolean, last = 5) {
-  const catalog = { systems: [system], defaults: [system], variants: new Map(), modules: [] };
+  const catalogue = { systems: [system], defaults: [system], variants: new Map(), modules: [] };
   const calm = { ...CALM, system: system.name };
   const settings = isPartitioned ? underLongPartition(system, calm) : [calm];
-  const results = new MemoryResults(composeHead(catalog, settings, { first: 1, last }));
+  const results = new MemoryResults(composeHead(catalogue, settings, { first: 1, last }));
   const ignore = () => undefined;
   const { signal } = new AbortController();
   const terminal = { out: ignore, err: ignore, annotate: ignore, isInteractive: false, signal };
-  const { code } = await finish(await performRuns(catalog, results, { out, workers: 1 }, terminal), [], terminal);
+  const { code } = await finish(await performRuns(catalogue, results, { out, workers: 1 }, terminal), [], terminal);
   const index = readFileSync(join(out, 'index.html'), 'utf8');
   const [[, , answers, linearizability, ...others] = []] = rowsOf(between(index, '<tbody', '</tbody>'));
   return { code, index, answers, linearizability, others };

@@ -2,7 +2,7 @@ import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { checkLinearizability } from '../../../../src/checkers/linearizability/check-linearizability.ts';
 import type { Call } from '../../../../src/checkers/linearizability/spec.ts';
-import { specNames, specOf } from '../../../../src/checkers/linearizability/specs/catalog.ts';
+import { specNames, specOf } from '../../../../src/checkers/linearizability/specs/catalogue.ts';
 import { sameValue } from '../../../../src/history/canonical.ts';
 import { historyOf } from '../../../helpers/linearizability/history-of.ts';
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { effectiveOrder } from '../../../../src/checkers/linearizability/second-opinion.ts';
 import type { Call } from '../../../../src/checkers/linearizability/spec.ts';
-import { specOf } from '../../../../src/checkers/linearizability/specs/catalog.ts';
+import { specOf } from '../../../../src/checkers/linearizability/specs/catalogue.ts';
 
 const write = (value: number, known = true): Call => ({ f: 'write', argument: value, result: undefined, known });
 const read = (value: number): Call => ({ f: 'read', argument: null, result: value, known: true });

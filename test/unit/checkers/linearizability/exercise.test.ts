@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { type Exercise, exerciseOf } from '../../../../src/checkers/linearizability/check-linearizability.ts';
-import { type SpecName, specOf } from '../../../../src/checkers/linearizability/specs/catalog.ts';
+import { type SpecName, specOf } from '../../../../src/checkers/linearizability/specs/catalogue.ts';
 import { historyOf } from '../../../helpers/linearizability/history-of.ts';
 import { columnsOf } from '../../../../src/history/columns.ts';
 

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { generate } from '../../../../bench/costs/generate.ts';
 import { SPEC_STORES } from '../../../../bench/costs/spec-stores.ts';
 import { checkLinearizability } from '../../../../src/checkers/linearizability/check-linearizability.ts';
-import type { SpecName } from '../../../../src/checkers/linearizability/specs/catalog.ts';
+import type { SpecName } from '../../../../src/checkers/linearizability/specs/catalogue.ts';
 import { historyFrom, type OperationRecord } from '../../../../src/history/read.ts';
 
 test.each([

@@ -1,16 +1,16 @@
 import { expect, test } from 'vitest';
 import { findModules } from '../../../../src/cli/options/find-modules.ts';
 import { systems } from '../../../../src/models/index.ts';
-import { loadCatalog } from '../../../../src/services/load-catalog.ts';
+import { loadCatalogue } from '../../../../src/services/load-catalogue.ts';
 import { BUNDLED_MODULE } from '../../../helpers/bundled.ts';
 
 const load = (names: readonly string[], needsAll = false) =>
-  loadCatalog(findModules({ bundled: BUNDLED_MODULE, file: undefined, names, needsAll }, {}));
+  loadCatalogue(findModules({ bundled: BUNDLED_MODULE, file: undefined, names, needsAll }, {}));
 
 test.each(systems.map(({ name }) => name))('a command that names %s loads no other system', async (name) => {
-  const catalog = await load([name]);
-  expect(catalog.systems.map((system) => system.name)).toEqual([name]);
-  expect(catalog.variants.size).toBe(0);
+  const catalogue = await load([name]);
+  expect(catalogue.systems.map((system) => system.name)).toEqual([name]);
+  expect(catalogue.variants.size).toBe(0);
 });
 
 test.each([[[]], [['spanner', 'dynamo']], [['spaner']], [['parts']]])(

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { INVENTORY } from '../../../../src/models/inventory/system.ts';
 import { inVariant } from '../../../helpers/models/in-variant.ts';
-import { Catalog } from '../../../../src/models/inventory/servers/catalog.ts';
+import { Catalogue } from '../../../../src/models/inventory/servers/catalogue.ts';
 import type {
   EndReservation,
   Order,
@@ -13,9 +13,9 @@ import { Decider, type Decision } from '../../../../src/models/inventory/servers
 import { HeldStripe } from '../../../../src/models/inventory/servers/stripes.ts';
 
 const ITEM = 'shelf-0';
-const catalog = new Catalog({ items: [ITEM], stripes: 1, shards: 1, flashLifeMicros: 1 });
+const catalogue = new Catalogue({ items: [ITEM], stripes: 1, shards: 1, flashLifeMicros: 1 });
 const decide = (held: HeldStripe, order: Order, isSoldOut = false): Decision =>
-  new Decider({ catalog, held }).decide(order, isSoldOut);
+  new Decider({ catalogue, held }).decide(order, isSoldOut);
 
 function row(status: ReservationStatus, endedBy: string | null = null): Reservation {
   return { reservation: 'r1', item: ITEM, units: 2, lifeMicros: 900, status, madeAt: 100, endedBy };

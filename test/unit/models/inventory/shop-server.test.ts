@@ -6,7 +6,7 @@ import type { Host } from '../../../../src/simulation/host.ts';
 import { Simulation } from '../../../../src/simulation/simulation.ts';
 import { CONFIG } from '../../../helpers/models/inventory/context.ts';
 
-const { stores: STORES, shops: SHOPS, catalog } = CONFIG;
+const { stores: STORES, shops: SHOPS, catalogue } = CONFIG;
 const PLACE = { rack: 'r', zone: 'z', region: 'r' };
 const item = 'hot-0';
 
@@ -43,13 +43,13 @@ function openShops() {
 /** The nth name of a request that draws on this counter of the item. */
 function requestFor(shard: number, i: number): string {
   const names = Array.from({ length: 100 }, (_, number) => `r${number}`);
-  return names.filter((name) => catalog.shardOf(item, name) === shard)[i]!;
+  return names.filter((name) => catalogue.shardOf(item, name) === shard)[i]!;
 }
 
 test('a shop that has lost the lock of another counter does not call an item sold out from memory', () => {
   const { kernel, perform } = openShops();
   for (const shard of [1, 0])
-    perform('shop-1', 'reserve', { request: requestFor(shard, 0), item, units: catalog.openingOf(item, shard) });
+    perform('shop-1', 'reserve', { request: requestFor(shard, 0), item, units: catalogue.openingOf(item, shard) });
   for (const store of STORES) kernel.network.beginCut('shop-1', store);
   kernel.runUntil(kernel.nowMicros + 520_000);
   expect(perform('shop-2', 'cancel', { request: 'c', reservation: requestFor(1, 0), item })?.type).toBe('ok');

@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest';
 import { INVENTORY } from '../../../../src/models/inventory/system.ts';
 import { inVariant } from '../../../helpers/models/in-variant.ts';
-import { Catalog } from '../../../../src/models/inventory/servers/catalog.ts';
+import { Catalogue } from '../../../../src/models/inventory/servers/catalogue.ts';
 import type { Reservation, StripeChange } from '../../../../src/models/inventory/servers/messages.ts';
 import { StockTable } from '../../../../src/models/inventory/servers/stock-table.ts';
 
 const ITEM = 'hot-0';
-const catalog = new Catalog({ items: [ITEM], stripes: 3, shards: 2, flashLifeMicros: 1 });
-const [first, second] = [catalog.stripeOf(ITEM, 0), catalog.stripeOf(ITEM, 1)];
+const catalogue = new Catalogue({ items: [ITEM], stripes: 3, shards: 2, flashLifeMicros: 1 });
+const [first, second] = [catalogue.stripeOf(ITEM, 0), catalogue.stripeOf(ITEM, 1)];
 const [here, there] = [`${ITEM}/0`, `${ITEM}/1`];
 
 function reservation(name: string, status: Reservation['status'] = 'held'): Reservation {
@@ -28,13 +28,13 @@ function change(table: StockTable, ...changes: readonly StripeChange[]): boolean
 
 test('the stock of an item is divided over its counters, which lie in different stripes', () => {
   expect(first).not.toBe(second);
-  const opening = [catalog.openingOf(ITEM, 0), catalog.openingOf(ITEM, 1)];
-  expect(opening.reduce((sum, units) => sum + units, 0)).toBe(catalog.stockOf(ITEM));
-  expect(new StockTable(catalog).read(ITEM)).toMatchObject({ available: catalog.stockOf(ITEM), reserved: [] });
+  const opening = [catalogue.openingOf(ITEM, 0), catalogue.openingOf(ITEM, 1)];
+  expect(opening.reduce((sum, units) => sum + units, 0)).toBe(catalogue.stockOf(ITEM));
+  expect(new StockTable(catalogue).read(ITEM)).toMatchObject({ available: catalogue.stockOf(ITEM), reserved: [] });
 });
 
 test('a stripe takes changes under the newest token it was opened with, one after the other', () => {
-  const table = new StockTable(catalog);
+  const table = new StockTable(catalogue);
   expect(open(table, first, 7)).toBe(true);
   expect(change(table, changeOf(7, 1, [[here, 9]]))).toBe(true);
   expect(change(table, changeOf(7, 1, [[here, 1]]))).toBe(false);
@@ -48,7 +48,7 @@ test('a stripe takes changes under the newest token it was opened with, one afte
 
 test("without fencing, an old holder overwrites the new holder's write", () =>
   inVariant(INVENTORY, 'no-fencing', () => {
-    const table = new StockTable(catalog);
+    const table = new StockTable(catalogue);
     open(table, first, 7);
     open(table, first, 8);
     expect(change(table, changeOf(7, 1, [[here, 1]]))).toBe(true);
@@ -56,13 +56,13 @@ test("without fencing, an old holder overwrites the new holder's write", () =>
   }));
 
 test('units move between stripes in one change, or not at all', () => {
-  const table = new StockTable(catalog);
+  const table = new StockTable(catalogue);
   open(table, first, 1);
   open(table, second, 2);
   const moved = (token: number): boolean =>
     change(table, changeOf(1, 1, [[here, 7]]), changeOf(token, 1, [[there, 13]], second));
   expect(moved(1)).toBe(false);
-  expect(table.read(ITEM).available).toBe(catalog.stockOf(ITEM));
+  expect(table.read(ITEM).available).toBe(catalogue.stockOf(ITEM));
   expect(table.contentsOf(first).free).toContainEqual([here, 10]);
   expect(moved(2)).toBe(true);
   expect(table.read(ITEM).available).toBe(20);
@@ -70,7 +70,7 @@ test('units move between stripes in one change, or not at all', () => {
 });
 
 test('a reading lists who holds units, and who bought them', () => {
-  const table = new StockTable(catalog);
+  const table = new StockTable(catalogue);
   open(table, first, 1);
   const rows = [reservation('a'), reservation('b', 'closing'), reservation('c', 'sold'), reservation('d', 'expired')];
   expect(change(table, { ...changeOf(1, 1, [[here, 4]]), reservations: rows })).toBe(true);

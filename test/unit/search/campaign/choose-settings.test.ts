@@ -4,16 +4,16 @@ import { LARGE_MODEL_SHARES } from '../../../../src/models/parts/shares.ts';
 import { chooseSettings, isNarrowedSearch } from '../../../../src/search/campaign/choose-settings.ts';
 import { composeHead } from '../../../../src/search/campaign/compose-head.ts';
 import { drawPlan } from '../../../../src/search/plans/draw-plan.ts';
-import { CATALOG, systemNamed, SYSTEMS } from '../../../helpers/bundled.ts';
+import { CATALOGUE, systemNamed, SYSTEMS } from '../../../helpers/bundled.ts';
 
 const OPS = { ops: 200 };
 
 const presetsOf = (system: System): readonly string[] =>
-  chooseSettings({ ...CATALOG, systems: [system] }, [system.name], OPS).map(({ preset }) => preset);
+  chooseSettings({ ...CATALOGUE, systems: [system] }, [system.name], OPS).map(({ preset }) => preset);
 
 describe('selection of runs', () => {
   test('defaults to every system, under the search and without faults', () => {
-    const settings = chooseSettings(CATALOG, [], OPS);
+    const settings = chooseSettings(CATALOGUE, [], OPS);
     expect([...new Set(settings.map(({ system }) => system))]).toEqual(SYSTEMS.map(({ name }) => name));
     const presets = settings.filter(({ system }) => system === 'dynamo').map(({ preset }) => preset);
     expect(presets).toEqual(['none', 'everything']);
@@ -36,20 +36,20 @@ describe('selection of runs', () => {
   });
 
   test('a variant runs on its system, under the preset that reveals it', () => {
-    expect(chooseSettings(CATALOG, [], { ...OPS, variant: 'strict-quorum' })).toEqual([
+    expect(chooseSettings(CATALOGUE, [], { ...OPS, variant: 'strict-quorum' })).toEqual([
       { system: 'dynamo', variant: 'strict-quorum', operations: 200, preset: 'flapping', outsideFaultModel: null },
     ]);
   });
 
   test('a variant without a preset runs what its system runs', () => {
-    const settings = chooseSettings(CATALOG, ['synod'], { ...OPS, variant: 'forgets-accepted' });
+    const settings = chooseSettings(CATALOGUE, ['synod'], { ...OPS, variant: 'forgets-accepted' });
     expect(settings.map(({ preset }) => preset)).toEqual(presetsOf(systemNamed('synod')));
   });
 
   test('presets get their own shares of the runs only if the user chose neither seeds nor faults', () => {
     const sharesOf = (system: string, hasDefaultSeeds: boolean, flags = {}): unknown => {
-      const settings = chooseSettings(CATALOG, [system], flags);
-      const { shares } = composeHead(CATALOG, settings, { first: 1, last: 20 }, { hasDefaultSeeds });
+      const settings = chooseSettings(CATALOGUE, [system], flags);
+      const { shares } = composeHead(CATALOGUE, settings, { first: 1, last: 20 }, { hasDefaultSeeds });
       return shares && Object.fromEntries(settings.map(({ preset }, i) => [preset, shares[i]]));
     };
     expect(sharesOf('synod', true)).toEqual({ everything: 700, none: 10 });
@@ -66,19 +66,19 @@ describe('selection of runs', () => {
   });
 
   test('--outside-fault-model selects the first listed fault, or the named one', () => {
-    const [first] = chooseSettings(CATALOG, ['spanner'], { ...OPS, outsideFaultModel: true });
+    const [first] = chooseSettings(CATALOGUE, ['spanner'], { ...OPS, outsideFaultModel: true });
     expect(first).toMatchObject({ preset: 'none', outsideFaultModel: 'clock-beyond-uncertainty' });
-    const [named] = chooseSettings(CATALOG, ['spanner'], { ...OPS, outsideFaultModel: 'majority-disk-loss' });
+    const [named] = chooseSettings(CATALOGUE, ['spanner'], { ...OPS, outsideFaultModel: 'majority-disk-loss' });
     expect(named).toMatchObject({ outsideFaultModel: 'majority-disk-loss' });
   });
 
   test('a system’s name after --outside-fault-model is a system', () => {
-    expect(chooseSettings(CATALOG, [], { ...OPS, outsideFaultModel: 'spanner' })).toEqual(
-      chooseSettings(CATALOG, ['spanner'], { ...OPS, outsideFaultModel: true }),
+    expect(chooseSettings(CATALOGUE, [], { ...OPS, outsideFaultModel: 'spanner' })).toEqual(
+      chooseSettings(CATALOGUE, ['spanner'], { ...OPS, outsideFaultModel: true }),
     );
   });
 
   test('a system named twice runs once', () => {
-    expect(chooseSettings(CATALOG, ['dynamo', 'dynamo'], { ...OPS, faults: 'none' })).toHaveLength(1);
+    expect(chooseSettings(CATALOGUE, ['dynamo', 'dynamo'], { ...OPS, faults: 'none' })).toHaveLength(1);
   });
 });

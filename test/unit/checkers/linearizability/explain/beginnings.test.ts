@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { checkLinearizability } from '../../../../../src/checkers/linearizability/check-linearizability.ts';
-import { specOf } from '../../../../../src/checkers/linearizability/specs/catalog.ts';
+import { specOf } from '../../../../../src/checkers/linearizability/specs/catalogue.ts';
 import { coversBeginning } from '../../../../helpers/linearizability/covers-beginning.ts';
 import { historyOf } from '../../../../helpers/linearizability/history-of.ts';
 import { callsOf, faultOf } from '../../../../helpers/linearizability/validate-certificate.ts';

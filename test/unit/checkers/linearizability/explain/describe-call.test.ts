@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { citeStates, describeCall } from '../../../../../src/checkers/linearizability/explain/cite-call.ts';
 import type { Call } from '../../../../../src/checkers/linearizability/spec.ts';
-import { type SpecName, specOf } from '../../../../../src/checkers/linearizability/specs/catalog.ts';
+import { type SpecName, specOf } from '../../../../../src/checkers/linearizability/specs/catalogue.ts';
 
 const REGISTER = specOf('register');
 

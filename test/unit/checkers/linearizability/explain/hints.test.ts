@@ -5,7 +5,7 @@ import {
   checkLinearizability,
   type LinearizabilityOptions,
 } from '../../../../../src/checkers/linearizability/check-linearizability.ts';
-import { specOf } from '../../../../../src/checkers/linearizability/specs/catalog.ts';
+import { specOf } from '../../../../../src/checkers/linearizability/specs/catalogue.ts';
 import { historyOf } from '../../../../helpers/linearizability/history-of.ts';
 
 /** Like a custom spec, this one does not refuse a read with an argument. */

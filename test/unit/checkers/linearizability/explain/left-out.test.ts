@@ -3,7 +3,7 @@ import type { Violated } from '../../../../../src/checkers/core/verdict.ts';
 import type { Core } from '../../../../../src/checkers/linearizability/certificate.ts';
 import { checkLinearizability } from '../../../../../src/checkers/linearizability/check-linearizability.ts';
 import type { Spec } from '../../../../../src/checkers/linearizability/spec.ts';
-import { specOf } from '../../../../../src/checkers/linearizability/specs/catalog.ts';
+import { specOf } from '../../../../../src/checkers/linearizability/specs/catalogue.ts';
 import { historyOf } from '../../../../helpers/linearizability/history-of.ts';
 import { callsOf, faultOf } from '../../../../helpers/linearizability/validate-certificate.ts';
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { checkLinearizability } from '../../../../../src/checkers/linearizability/check-linearizability.ts';
-import type { SpecName } from '../../../../../src/checkers/linearizability/specs/catalog.ts';
+import type { SpecName } from '../../../../../src/checkers/linearizability/specs/catalogue.ts';
 import { historyOf } from '../../../../helpers/linearizability/history-of.ts';
 import { History } from '../../../../../src/history/history.ts';
 

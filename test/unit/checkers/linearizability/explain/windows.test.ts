@@ -3,7 +3,7 @@ import { checkLinearizability } from '../../../../../src/checkers/linearizabilit
 import { minimize } from '../../../../../src/checkers/linearizability/explain/minimize.ts';
 import { Oracle } from '../../../../../src/checkers/linearizability/explain/oracle.ts';
 import type { Spec } from '../../../../../src/checkers/linearizability/spec.ts';
-import { specOf } from '../../../../../src/checkers/linearizability/specs/catalog.ts';
+import { specOf } from '../../../../../src/checkers/linearizability/specs/catalogue.ts';
 import { historyOf } from '../../../../helpers/linearizability/history-of.ts';
 import { subhistoryOfHistory } from '../../../../helpers/linearizability/subhistory-of-history.ts';
 import { faultOf } from '../../../../helpers/linearizability/validate-certificate.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { SpecName } from '../../../../../src/checkers/linearizability/specs/catalog.ts';
+import type { SpecName } from '../../../../../src/checkers/linearizability/specs/catalogue.ts';
 import { type ViolationExample, violationIn } from '../../../../helpers/linearizability/violation-in.ts';
 
 const examples: Readonly<Partial<Record<SpecName, readonly ViolationExample[]>>> = {

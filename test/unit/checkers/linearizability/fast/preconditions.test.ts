@@ -4,7 +4,7 @@ import {
   checkLinearizability,
   checkColumns,
 } from '../../../../../src/checkers/linearizability/check-linearizability.ts';
-import type { SpecName } from '../../../../../src/checkers/linearizability/specs/catalog.ts';
+import type { SpecName } from '../../../../../src/checkers/linearizability/specs/catalogue.ts';
 import { columnsOf } from '../../../../../src/history/columns.ts';
 import { historyOf } from '../../../../helpers/linearizability/history-of.ts';
 import { linesOf } from '../../../../helpers/linearizability/lines-of.ts';

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { ValueNumbers } from '../../../../../src/checkers/linearizability/call-table.ts';
 import { MemoizedModel } from '../../../../../src/checkers/linearizability/search/memoized-model.ts';
 import type { Spec } from '../../../../../src/checkers/linearizability/spec.ts';
-import { specOf } from '../../../../../src/checkers/linearizability/specs/catalog.ts';
+import { specOf } from '../../../../../src/checkers/linearizability/specs/catalogue.ts';
 
 test('later classes do not change the results of earlier ones', () => {
   const model = new MemoizedModel(specOf('register'), new ValueNumbers([]));

@@ -4,7 +4,7 @@ import { checkLinearizability } from '../../../../../src/checkers/linearizabilit
 import { problemOf, type Subhistory } from '../../../../../src/checkers/linearizability/explain/subhistory.ts';
 import { LinearizationSearch } from '../../../../../src/checkers/linearizability/search/search.ts';
 import type { Spec } from '../../../../../src/checkers/linearizability/spec.ts';
-import type { SpecName } from '../../../../../src/checkers/linearizability/specs/catalog.ts';
+import type { SpecName } from '../../../../../src/checkers/linearizability/specs/catalogue.ts';
 import { columnsOf } from '../../../../../src/history/columns.ts';
 import { historyOf } from '../../../../helpers/linearizability/history-of.ts';
 import { subhistoryOfHistory } from '../../../../helpers/linearizability/subhistory-of-history.ts';

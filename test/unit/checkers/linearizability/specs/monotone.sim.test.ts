@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Call } from '../../../../../src/checkers/linearizability/spec.ts';
-import { specNames, specOf } from '../../../../../src/checkers/linearizability/specs/catalog.ts';
+import { specNames, specOf } from '../../../../../src/checkers/linearizability/specs/catalogue.ts';
 import { scaled } from '../../../../helpers/scale.ts';
 
 const text = fc.constantFrom('', 'a', 'b', 'ab', 'ba');

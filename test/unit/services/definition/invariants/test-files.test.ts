@@ -1,8 +1,8 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import type { Catalog } from '../../../../../src/definition/catalog.ts';
-import { loadCatalog } from '../../../../../src/services/load-catalog.ts';
+import type { Catalogue } from '../../../../../src/definition/catalogue.ts';
+import { loadCatalogue } from '../../../../../src/services/load-catalogue.ts';
 import { defineWorkload } from '../../../../../src/workloads/define-workload.ts';
 import { serviceHistory, succeeded } from '../../../../helpers/service-history.ts';
 import { temporaryFolder } from '../../../../helpers/temporary-folder.ts';
@@ -10,7 +10,7 @@ import { temporaryFolder } from '../../../../helpers/temporary-folder.ts';
 const IMPORTS = "import { defineTest, defineWorkload, invariant, linearizableModel, node } from 'capcheck';";
 const USED = "[invariant('used', () => true)]";
 
-function load(code: string, guarantees: string, name = 'test.ts'): Promise<Catalog> {
+function load(code: string, guarantees: string, name = 'test.ts'): Promise<Catalogue> {
   const folder = temporaryFolder();
   const options = "nodes: { api: node('./api.js') }, workload: defineWorkload({ add: {} }), client: () => ({})";
   writeFileSync(join(folder, 'shared.ts'), `${IMPORTS} export const shared = invariant('shared', () => true);`);
@@ -18,7 +18,7 @@ function load(code: string, guarantees: string, name = 'test.ts'): Promise<Catal
     join(folder, name),
     `${IMPORTS}\n${code}\nexport default defineTest({ ${options}, guarantees: ${guarantees} });`,
   );
-  return loadCatalog([join(folder, name)]);
+  return loadCatalogue([join(folder, name)]);
 }
 
 test.each([

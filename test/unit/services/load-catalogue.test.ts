@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { loadCatalog } from '../../../src/services/load-catalog.ts';
+import { loadCatalogue } from '../../../src/services/load-catalogue.ts';
 import { temporaryFolder } from '../../helpers/temporary-folder.ts';
 
 test.each(['shop-fixed', 'shop/fixed'])(
@@ -10,6 +10,6 @@ test.each(['shop-fixed', 'shop/fixed'])(
     const file = join(temporaryFolder(), 'shop.mjs');
     const system = (named: string): string => `{ name: '${named}', mechanismsOf() {} }`;
     writeFileSync(file, `export const a = ${system(name)};\nexport const b = ${system('shop-fixed')};\n`);
-    await expect(loadCatalog([file])).rejects.toThrow('exports two systems named "shop-fixed"');
+    await expect(loadCatalogue([file])).rejects.toThrow('exports two systems named "shop-fixed"');
   },
 );

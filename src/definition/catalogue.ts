@@ -50,7 +50,7 @@ export interface OpenedTests {
 }
 
 /** Systems, with the modules from which other threads and processes can load them again. */
-export interface Catalog extends HasSource {
+export interface Catalogue extends HasSource {
   readonly systems: readonly System[];
   /** The systems that a command runs if none is named. */
   readonly defaults: readonly System[];
@@ -58,11 +58,11 @@ export interface Catalog extends HasSource {
   readonly variants: ReadonlyMap<string, System>;
   /** The tests in each array that the last module exports, keyed by `--variant` name. */
   readonly arrays?: ReadonlyMap<string, readonly Pick<System, 'name'>[]> | undefined;
-  /** The first argument of `catalogOf`. */
+  /** The first argument of `catalogueOf`. */
   readonly modules: readonly Module[];
 }
 
-type Exports = Omit<Catalog, 'modules'>;
+type Exports = Omit<Catalogue, 'modules'>;
 
 const SYSTEM_FIELDS = {
   name: 'string',
@@ -78,12 +78,12 @@ const SYSTEM_FIELDS = {
 };
 
 /**
- * Loads the systems that the modules export. `loadCatalog` describes which of them run by default.
+ * Loads the systems that the modules export. `loadCatalogue` describes which of them run by default.
  *
  * @param loader without it, only the results of `defineSystem` are loaded
  * @throws ModuleError if a file can't be loaded or has no valid systems
  */
-export async function catalogOf(modules: readonly Module[], loader?: TestLoader): Promise<Catalog> {
+export async function catalogueOf(modules: readonly Module[], loader?: TestLoader): Promise<Catalogue> {
   const loaded: Exports[] = [];
   for (const module of modules) loaded.push(await loadModule(asFileModule(module), loader));
   const byName = new Map(loaded.flatMap(({ systems }) => systems).map((system) => [system.name, system]));
@@ -189,7 +189,7 @@ function isDefinedSystem(value: unknown): value is System {
  *
  * @throws UnknownNameError for an unknown system; ModuleError if there are neither names nor defaults
  */
-export function selectSystems({ systems, defaults, modules }: Catalog, names: readonly string[]): readonly System[] {
+export function selectSystems({ systems, defaults, modules }: Catalogue, names: readonly string[]): readonly System[] {
   const files = modules.map((module) => asFileModule(module).file);
   const select = (name: string): readonly System[] =>
     files.includes(name)

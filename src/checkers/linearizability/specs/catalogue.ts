@@ -34,7 +34,7 @@ export type SpecName =
   | 'unique-ids'
   | 'append-only-log';
 
-const catalog: Readonly<Record<SpecName, Spec>> = {
+const catalogue: Readonly<Record<SpecName, Spec>> = {
   register: registerSpec,
   'cas-register': casRegisterSpec,
   'versioned-register': versionedRegisterSpec,
@@ -56,21 +56,21 @@ const catalog: Readonly<Record<SpecName, Spec>> = {
   'append-only-log': appendOnlyLogSpec,
 };
 
-for (const spec of Object.values(catalog)) markPure(spec);
+for (const spec of Object.values(catalogue)) markPure(spec);
 
 /** The names of all specs, for messages and options. */
-export const specNames: readonly SpecName[] = Object.keys(catalog) as SpecName[];
+export const specNames: readonly SpecName[] = Object.keys(catalogue) as SpecName[];
 
 /** The names of the specs that support all of the given operations. */
 export function specsWith(operations: readonly string[]): readonly SpecName[] {
-  return specNames.filter((name) => operations.every((f) => catalog[name].operations.includes(f)));
+  return specNames.filter((name) => operations.every((f) => catalogue[name].operations.includes(f)));
 }
 
 export function isBuiltInSpec(spec: Spec): boolean {
-  return Object.values(catalog).includes(spec);
+  return Object.values(catalogue).includes(spec);
 }
 
 /** Looks up a spec by name. */
 export function specOf(name: SpecName): Spec {
-  return catalog[name];
+  return catalogue[name];
 }

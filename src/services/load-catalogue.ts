@@ -1,12 +1,12 @@
 // Connects the two halves: each `defineTest` becomes a `System` with a runner, which is all that the harness sees.
 import { resolve } from 'node:path';
 import {
-  type Catalog,
-  catalogOf,
+  type Catalogue,
+  catalogueOf,
   type FileModule,
   type ModuleExports,
   type OpenedTests,
-} from '../definition/catalog.ts';
+} from '../definition/catalogue.ts';
 import { undoubled, variantName } from '../definition/export-names.ts';
 import { knownSecrets } from '../definition/secrets/known-secrets.ts';
 import { Redactor } from '../definition/secrets/redactor.ts';
@@ -47,10 +47,10 @@ export interface TestModule extends FileModule {
  * @param modules each a `TestModule`, the path of a JavaScript or TypeScript file, or a `file:` URL
  * @throws ModuleError if a file can't be loaded or has no valid systems
  */
-export function loadCatalog(modules: readonly (string | TestModule)[]): Promise<Catalog> {
+export function loadCatalogue(modules: readonly (string | TestModule)[]): Promise<Catalogue> {
   // Makes `assertAgreed` refuse calls in this thread, which would otherwise check nothing.
   Reflect.set(process, Symbol.for('capcheck.checksAgreement'), false);
-  return catalogOf(modules, { define, open }).catch((error: unknown) => {
+  return catalogueOf(modules, { define, open }).catch((error: unknown) => {
     throw new Redactor(knownSecrets()).redactError(error);
   });
 }

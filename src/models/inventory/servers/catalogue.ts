@@ -8,8 +8,8 @@ type ItemKind = 'hot' | 'shelf' | 'flash' | 'last';
 /** Initial units of each kind. */
 const STOCK: Readonly<Record<ItemKind, number>> = { hot: 20, shelf: 12, flash: 9, last: 8 };
 
-/** Settings of a plan that the catalog depends on. */
-interface CatalogSettings {
+/** Settings of a plan that the catalogue depends on. */
+interface CatalogueSettings {
   /** The names of all items. */
   readonly items: readonly string[];
   /** The number of stripes. A stripe is a group of stock counters that share one lock. */
@@ -22,12 +22,12 @@ interface CatalogSettings {
 
 /**
  * Describes the items, their stock, and how the stock is divided among counters and locks. All servers have the same
- * catalog.
+ * catalogue.
  */
-export class Catalog extends Component<CatalogSettings> {
+export class Catalogue extends Component<CatalogueSettings> {
   /** @throws RangeError for a missing setting or one that is not a positive integer */
-  static of(items: readonly string[], settings: Settings): Catalog {
-    return new Catalog({ items, ...numericSettings(['stripes', 'shards', 'flashLifeMicros'], settings) });
+  static of(items: readonly string[], settings: Settings): Catalogue {
+    return new Catalogue({ items, ...numericSettings(['stripes', 'shards', 'flashLifeMicros'], settings) });
   }
 
   stockOf(item: string): number {

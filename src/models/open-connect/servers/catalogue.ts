@@ -13,7 +13,7 @@ interface Change {
  * Tracks every title's versions and where their files belong. A version is first published, then copied to the
  * appliances, and only then released to viewers.
  */
-export class Catalog {
+export class Catalogue {
   /** Increases with every change, so that appliances can recognise an outdated plan. */
   revision = 0;
   readonly #host: Host;
