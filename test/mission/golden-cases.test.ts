@@ -75,6 +75,12 @@ test.each(PRICES)('$name is caused by its partition, and violates no guarantee',
   expect(violatedIn(simulatePlan({ ...plan, system: withoutPrice(plan.system) }))).toEqual([]);
 });
 
+test('a saved price that names an unserved request matches one that definitely failed', () => {
+  const { plan, expected } = PRICES.find(({ name }) => name === 'prices/kafka')!.content;
+  const saved = { ...expected!, kind: 'unserved-write-in-partition' };
+  expect(findAnomaly(simulatePlan(plan).result.claimResult, saved)?.kind).toBe('failed-write-in-partition');
+});
+
 test.each(CASES.filter((one) => one.content.plan.variant === null && !PRICES.includes(one)))(
   '$name violates nothing, under the plan of the incident',
   ({ name, content: { plan } }) => {

@@ -22,7 +22,7 @@ export type Exercised = Readonly<Record<string, number>>;
 export interface Anomaly extends Sentence {
   /** The established name of the anomaly: `stale-read`, `lost-update`, `G-single` … */
   readonly kind: string;
-  /** If `kind` is `late`: what the anomaly was taken for at the time of the final reads, such as `lost`. */
+  /** A less exact kind, which a saved case may name instead. For `late`, what the final reads made it seem, such as `lost`. */
   readonly seemed?: string;
   /** The impact on users, for cases where the guarantee's description of `kind` is too general or inaccurate. */
   readonly headline?: Sentence;

@@ -56,8 +56,9 @@ function checkRefusal(history: History): Verdict {
     if (!side.has(request, 0) || !isPartitioned(cluster, request)) continue;
     const isDefinite = request.outcome === 'fail';
     const outcome = isDefinite ? sentence`failed` : sentence`got no result`;
+    const what = `${isRead(history, request) ? 'read' : 'write'}${IN_PARTITION}`;
     anomalies.push({
-      kind: `${isDefinite ? 'failed' : 'unserved'}-${isRead(history, request) ? 'read' : 'write'}${IN_PARTITION}`,
+      ...(isDefinite ? { kind: `failed-${what}`, seemed: `unserved-${what}` } : { kind: `unserved-${what}` }),
       ...sentence`${request} ${outcome} while its client was cut off from a quorum. Earlier, ${served} had succeeded.`,
     });
   }
