@@ -88,7 +88,7 @@ export interface CallReply {
   readonly rows?: number;
   /** Set if an upsert inserted a new row. */
   readonly hasUpserted?: true;
-  /** A checksum of all rows that the query returned, if any. */
+  /** A checksum of all rows that the query returned, if any, as a signed 32-bit integer. */
   readonly checksum?: number;
 }
 

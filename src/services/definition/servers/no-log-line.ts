@@ -1,5 +1,5 @@
 import { types } from 'node:util';
-import CRC32 from 'crc-32';
+import { crc32 } from 'node:zlib';
 import type { Guarantee } from '../../../checkers/core/guarantee.ts';
 import { type Anomaly, type Verdict, verdictOf } from '../../../checkers/core/verdict.ts';
 import type { History } from '../../../history/history.ts';
@@ -36,7 +36,7 @@ export function noLogLine(pattern: RegExp, options: NoLogLineOptions = {}): Guar
   if (escapesAndClasses.includes('\\n'))
     throw new TypeError(`noLogLine() sees one line at a time, so ${pattern} cannot match its \\n; use $ instead.`);
   if (!/^[a-z0-9]+(-[a-z0-9]+)*$/.test(name)) throw new TypeError('noLogLine(): name must be in kebab case.');
-  const id = CRC32.str(`${stateless(pattern)} ${String(roles)}`) >>> 0;
+  const id = crc32(`${stateless(pattern)} ${String(roles)}`);
   const guarantee: OutputGuarantee = {
     name,
     promise: 'No server logs a line that the test forbids.',

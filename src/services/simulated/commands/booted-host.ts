@@ -1,4 +1,4 @@
-import CRC32 from 'crc-32';
+import { crc32 } from 'node:zlib';
 import type { StallWindow, Threads, ThreadStall } from '../../../simulation/operating-system.ts';
 import type { OutputStream, ProcessExit, ShutdownCause } from '../../definition/nodes/node-implementation.ts';
 import { describeCallers, nameOfCall } from '../../hosts/linux/call-sites.ts';
@@ -102,9 +102,7 @@ export class BootedHost implements StepListener {
   onReport(report: SessionReport): void {
     const { type, id, values, bytes } = report;
     if (type === 'stop') return this.#machine.logEvent(() => bytes.toString());
-    this.#machine.logEvent(
-      () => `${type} ${id} (${values.join(' ')}), ${bytes.length} bytes with CRC ${CRC32.buf(bytes) >>> 0}`,
-    );
+    this.#machine.logEvent(() => `${type} ${id} (${values.join(' ')}), ${bytes.length} bytes with CRC ${crc32(bytes)}`);
     if (type === 'stall' || type === 'stall-ended') return this.#stalls.handle(report);
     if (type === 'log') return this.#machine.logs!.write(this.#machine.logs!.files[id]!, bytes);
     if (type === 'limit') return this.#machine.noteLimit(bytes.toString());

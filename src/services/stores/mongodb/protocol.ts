@@ -1,4 +1,4 @@
-import CRC32 from 'crc-32';
+import { crc32 } from 'node:zlib';
 import { countOf } from '../../../history/text/plain-text.ts';
 import { abbreviate, MAX_CALL_LENGTH, MAX_LINE_LENGTH } from '../../definition/calls/abbreviate.ts';
 import type { CallKind, CallReply } from '../../definition/calls/call.ts';
@@ -175,7 +175,7 @@ function listing(documents: readonly unknown[], label = countOf(documents.length
   const shown = documents.slice(0, MAX_SHOWN_DOCUMENTS).map(shellText);
   if (documents.length > shown.length) shown.push('…');
   const text = abbreviate(`${label}: ${shown.join(', ')}`, MAX_LINE_LENGTH);
-  return { text, rows: documents.length, checksum: CRC32.str(JSON.stringify(documents)) };
+  return { text, rows: documents.length, checksum: crc32(JSON.stringify(documents)) | 0 };
 }
 
 function counting(body: Body): CallReply {
@@ -183,7 +183,7 @@ function counting(body: Body): CallReply {
   const rows = body.n ?? nInserted + nMatched + nDeleted + nUpserted;
   const modified = nModified === undefined || rows === nUpserted ? '' : `, ${nModified} modified`;
   const text = countOf(rows, 'document') + modified + (nUpserted > 0 ? `, ${nUpserted} upserted` : '');
-  return { text, rows, checksum: CRC32.str(text), ...(nUpserted > 0 && { hasUpserted: true }) };
+  return { text, rows, checksum: crc32(text) | 0, ...(nUpserted > 0 && { hasUpserted: true }) };
 }
 
 /**

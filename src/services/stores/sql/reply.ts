@@ -1,4 +1,4 @@
-import CRC32 from 'crc-32';
+import { crc32 } from 'node:zlib';
 import { isDistinctive, MIN_SECRET_LENGTH } from '../../../definition/secrets/secret-names.ts';
 import { abbreviate, MAX_LINE_LENGTH } from '../../definition/calls/abbreviate.ts';
 import type { CallReply } from '../../definition/calls/call.ts';
@@ -25,7 +25,7 @@ export class SqlReply {
 
   /** @param show called only for the first rows */
   addRow(bytes: Uint8Array, columns: readonly Column[], show: () => readonly string[]): void {
-    this.#checksum = CRC32.buf(bytes, this.#checksum);
+    this.#checksum = crc32(bytes, this.#checksum);
     if (this.rowCount < MAX_ROWS) {
       const values = show();
       this.#rows.push(`(${values.join(', ')})`);
@@ -64,7 +64,7 @@ export class SqlReply {
       ...(this.#labelledRows.length > 0 && { labelledText }),
       ...(cells.length > 0 && { cells }),
       rows: this.#total,
-      ...(this.#checksum !== 0 && { checksum: this.#checksum }),
+      ...(this.#checksum !== 0 && { checksum: this.#checksum | 0 }),
     };
   }
 }
