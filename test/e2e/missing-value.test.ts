@@ -61,6 +61,7 @@ test('two requests that look alike show the header in which they differ', async 
   const { page } = failureOf(await runScenario(fixture('new-keys'), [add('c1', 41)], '--no-shrink'));
   const requests = stepsOf(page).flatMap((step) => /^api to store: (PUT .*) →/.exec(step)?.[1] ?? []);
   expect(requests).toEqual(['PUT /41 · idempotency-key: first', 'PUT /41 · idempotency-key: second (again)']);
+  expect(page).toContain('<tspan class="difference">idempotency-key: first</tspan>');
 });
 
 test('a fault can wait for a frame that the test names, and the page shows what each replica holds', async () => {

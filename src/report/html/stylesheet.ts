@@ -368,6 +368,7 @@ const SEQUENCE = `
 .sequence .label { text-anchor: start; paint-order: stroke; stroke: var(--ground); stroke-width: 3px; }
 .sequence .label.end { text-anchor: end; }
 .sequence .link { font-weight: 700; text-decoration: underline; }
+.sequence .difference { font-weight: 700; }
 .sequence .shaft { fill: none; stroke: var(--hue); stroke-width: 1.4; }
 .sequence .reply { stroke-dasharray: 5 3; stroke-width: 1.1; }
 .sequence .tip { fill: var(--hue); }

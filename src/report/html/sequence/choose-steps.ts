@@ -12,7 +12,7 @@ import { outagesOf, shownFaults, shownObservations, shownOperations } from './hi
 import { wayOf } from './missing-value.ts';
 import { causeOf, mainOperations, violationNames, rankSteps } from './rank-steps.ts';
 import { diagramRows } from './rows.ts';
-import { type Cut, nodesIn, type StepSequence, type RunStep } from './step.ts';
+import { type PartitionCut, nodesIn, type StepSequence, type RunStep } from './step.ts';
 import { type TracedStep, tracedSteps } from './traced-steps.ts';
 
 /** The diagram takes messages and writes until it has this many rows, and at least `MIN_GROUPS` of them. */
@@ -147,7 +147,7 @@ export function chooseSteps(
   );
 }
 
-function cutsUntil(view: CaseView, shown: readonly FaultInterval[], endNanos: number): readonly Cut[] {
+function cutsUntil(view: CaseView, shown: readonly FaultInterval[], endNanos: number): readonly PartitionCut[] {
   return (view.trace?.cuts ?? []).flatMap(({ links, fromMicros, toMicros }) => {
     const fromNanos = fromMicros * NANOS_PER_MICRO;
     if (fromNanos > endNanos || links.length === 0) return [];

@@ -2,10 +2,10 @@
 import type { VNode } from 'preact';
 import { listText } from '../../../history/text/plain-text.ts';
 import { momentText } from '../case/case-view.ts';
-import { type Lanes, lanesOf, type Wall } from './lanes.ts';
+import { type Lanes, arrangeLanes, type Wall } from './lanes.ts';
 import { type DiagramRow, drawnSteps, rowSentence } from './rows.ts';
 import { nodesIn, type StepSequence, type RunStep } from './step.ts';
-import { type Columns, edgesOf, hitOf, SideNames, SIDES_HEIGHT, WallView } from './walls.tsx';
+import { type LifelinePlaces, edgesOf, hitOf, SideNames, SIDES_HEIGHT, WallView } from './walls.tsx';
 
 /** In pixels. The width of a character is an estimate, since the font is the reader's. */
 const SIZE = { width: 1170, character: 6.7, line: 15, arrow: 24, head: 22, maxSpacing: 240 };
@@ -18,7 +18,7 @@ const LAYOUTS = {
 const NOTE = { characters: 90, minCharacters: 20, lines: 3, narrowLines: 7 };
 const COLOURS = 6;
 
-interface Frame extends Columns {
+interface Frame extends LifelinePlaces {
   readonly width: number;
   /** The room for times, on the left. */
   readonly gutter: number;
@@ -47,7 +47,7 @@ export function Diagram({
   readonly room?: number;
 }): VNode {
   const drawn = drawnSteps(rows);
-  const lanes = lanesOf(sequence, drawn);
+  const lanes = arrangeLanes(sequence, drawn);
   const { nodes, sides } = lanes;
   const namesTop = sides.length === 0 ? 0 : SIDES_HEIGHT;
   const frame = frameOf(lanes, drawn, Math.min(room, SIZE.width));
@@ -312,10 +312,22 @@ function Arrows({ placed, frame }: Omit<RowProps, 'time'>): VNode {
           y={SIZE.line * (i + 1) - 1}
         >
           {i === 0 && <Links row={row} />}
-          {line}
+          <Line text={line} stressed={row.difference} />
           {i === lines.length - 1 && <Code row={row} />}
         </text>
       ))}
+    </>
+  );
+}
+
+function Line({ text, stressed = '' }: { readonly text: string; readonly stressed: string | undefined }): VNode {
+  const at = stressed === '' ? -1 : text.lastIndexOf(stressed);
+  if (at < 0) return <>{text}</>;
+  return (
+    <>
+      {text.slice(0, at)}
+      <tspan class="difference">{stressed}</tspan>
+      {text.slice(at + stressed.length)}
     </>
   );
 }

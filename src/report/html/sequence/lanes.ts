@@ -1,9 +1,9 @@
 // The order of the lifelines, and the walls that partitions put between them.
-import { compareNodes, type Cut, nodesIn, type RunStep, type StepSequence } from './step.ts';
+import { compareNodes, type PartitionCut, nodesIn, type RunStep, type StepSequence } from './step.ts';
 
 /** A partition, between two lifelines that it cuts off from each other. Any lifelines between those reach both. */
 export interface Wall {
-  readonly cut: Cut;
+  readonly cut: PartitionCut;
   readonly left: string;
   readonly right: string;
   /** Set if messages still pass in one direction. */
@@ -15,7 +15,7 @@ export interface Wall {
 }
 
 /** Adjacent lifelines on one side of a partition. */
-export interface Side {
+export interface PartitionSide {
   readonly lanes: readonly string[];
   /** All servers on that side, with or without a lifeline. */
   readonly servers: readonly string[];
@@ -26,13 +26,13 @@ export interface Lanes {
   readonly nodes: readonly string[];
   readonly walls: readonly Wall[];
   /** Those of the partition that decides the order. Empty unless it has distinct sides. */
-  readonly sides: readonly Side[];
+  readonly sides: readonly PartitionSide[];
 }
 
 /** Orders the lifelines by the sides of the partition that matters most to these steps, or else by their roles. */
-export function lanesOf({ cuts, clients, route = [] }: StepSequence, steps: readonly RunStep[]): Lanes {
+export function arrangeLanes({ cuts, clients, route = [] }: StepSequence, steps: readonly RunStep[]): Lanes {
   const nodes = alongRoute(byRole(steps, clients), route, steps, clients);
-  const lossesAt = (cut: Cut): number => steps.filter((step) => isStoppedBy(cut, step)).length;
+  const lossesAt = (cut: PartitionCut): number => steps.filter((step) => isStoppedBy(cut, step)).length;
   const drawn = cuts.filter((cut) => (cut.isShown || lossesAt(cut) > 0) && nodes.some((node) => touches(cut, node)));
   // The sort is stable, so of equals the last one wins, which is nearest to the violation.
   const main = drawn.toSorted((a, b) => Number(a.isShown) - Number(b.isShown) || lossesAt(a) - lossesAt(b)).at(-1);
@@ -45,23 +45,23 @@ export function lanesOf({ cuts, clients, route = [] }: StepSequence, steps: read
 }
 
 /** Whether a step is a message that was lost on a link of this cut. */
-export function isStoppedBy(cut: Cut, { fate, from, node, nanos }: RunStep): boolean {
+export function isStoppedBy(cut: PartitionCut, { fate, from, node, nanos }: RunStep): boolean {
   return fate === 'lost' && cut.fromNanos <= nanos && nanos <= cut.toNanos && blocks(cut, from!, node);
 }
 
-function blocks({ blocked }: Cut, from: string, to: string): boolean {
+function blocks({ blocked }: PartitionCut, from: string, to: string): boolean {
   return Object.hasOwn(blocked, from) && blocked[from]!.includes(to);
 }
 
-function separates(cut: Cut, a: string, b: string): boolean {
+function separates(cut: PartitionCut, a: string, b: string): boolean {
   return blocks(cut, a, b) || blocks(cut, b, a);
 }
 
-function membersOf({ blocked }: Cut): readonly string[] {
+function membersOf({ blocked }: PartitionCut): readonly string[] {
   return [...new Set(Object.entries(blocked).flat(2))].sort(compareNodes);
 }
 
-function touches(cut: Cut, node: string): boolean {
+function touches(cut: PartitionCut, node: string): boolean {
   return membersOf(cut).includes(node);
 }
 
@@ -94,14 +94,19 @@ function firstAsked(client: string, steps: readonly RunStep[]): string {
 }
 
 /** If all steps are on one side, a server of the other side gets a lifeline too, so that there is a wall to draw. */
-function withFarSide(cut: Cut, nodes: readonly string[], clients: readonly string[]): readonly string[] {
+function withFarSide(cut: PartitionCut, nodes: readonly string[], clients: readonly string[]): readonly string[] {
   const beyond = membersOf(cut).filter((other) => nodes.some((node) => separates(cut, node, other)));
   if (beyond.some((other) => nodes.includes(other))) return nodes;
   return [...nodes, beyond.find((other) => !clients.includes(other)) ?? beyond[0]!];
 }
 
 /** Nodes are on one side if they have lost the same links. The side of the first step comes first. */
-function sidesOf(cut: Cut, nodes: readonly string[], steps: readonly RunStep[], clients: readonly string[]): Side[] {
+function sidesOf(
+  cut: PartitionCut,
+  nodes: readonly string[],
+  steps: readonly RunStep[],
+  clients: readonly string[],
+): PartitionSide[] {
   const members = membersOf(cut);
   const linksOf = (node: string): string =>
     members.map((other) => `${blocks(cut, node, other)} ${blocks(cut, other, node)}`).join();
@@ -111,7 +116,7 @@ function sidesOf(cut: Cut, nodes: readonly string[], steps: readonly RunStep[], 
     return index < 0 ? steps.length : index;
   };
   const waiting = [...Map.groupBy(divided, linksOf).values()].sort((a, b) => firstStepOf(a) - firstStepOf(b));
-  const sides: Side[] = [];
+  const sides: PartitionSide[] = [];
   while (waiting.length > 0) {
     // In a ring, each side is followed by one that it is cut off from.
     const next = waiting.findIndex(([node]) => sides.length > 0 && separates(cut, sides.at(-1)!.lanes[0]!, node!));
@@ -128,7 +133,7 @@ function sidesOf(cut: Cut, nodes: readonly string[], steps: readonly RunStep[], 
 
 /** Servers that reach both sides stand between them. Such a client stands beside the first server that it asks. */
 function inOrder(
-  sides: readonly Side[],
+  sides: readonly PartitionSide[],
   nodes: readonly string[],
   steps: readonly RunStep[],
   clients: readonly string[],
@@ -144,7 +149,7 @@ function inOrder(
   return [...left, ...first, ...between, ...rest, ...right];
 }
 
-function wallsOf(cut: Cut, nodes: readonly string[]): readonly Wall[] {
+function wallsOf(cut: PartitionCut, nodes: readonly string[]): readonly Wall[] {
   const divided = nodes.filter((node) => nodes.some((other) => separates(cut, node, other)));
   return divided.slice(1).flatMap((right, i): Wall | [] => {
     const left = divided[i]!;

@@ -16,6 +16,8 @@ export interface DiagramRow {
   /** The first one gives the row its time. */
   readonly steps: readonly [RunStep, ...RunStep[]];
   readonly label: string;
+  /** The part of the label that tells it from a row that looks alike. */
+  readonly difference?: string;
   /** The replies that follow at once, and their label. */
   readonly answer?: string;
   /** How often it happens in succession. */
@@ -106,15 +108,15 @@ function withDifferences(rows: readonly DiagramRow[], sequence: StepSequence): r
     rows.filter(({ steps }) => steps[0].type === 'message' && steps.every(({ type }) => type !== 'completion')),
     ({ steps: [first] }) => `${first.node} ${stepLabel(first, sequence)}`,
   );
-  const labels = new Map<DiagramRow, string>();
+  const changed = new Map<DiagramRow, DiagramRow>();
   for (const alike of looks.values()) {
     const firsts = alike.map(({ steps }) => steps[0]);
     for (const [i, difference] of differences(firsts).entries()) {
       const label = clipped(stepLabel(firsts[i]!, sequence), MAX_LABEL_LENGTH);
-      labels.set(alike[i]!, `${label} · ${difference}${remarkOn(firsts[i]!)}`);
+      changed.set(alike[i]!, { ...alike[i]!, label: `${label} · ${difference}${remarkOn(firsts[i]!)}`, difference });
     }
   }
-  return rows.map((row) => ({ ...row, label: labels.get(row) ?? row.label }));
+  return rows.map((row) => changed.get(row) ?? row);
 }
 
 function joinNeighbours(
@@ -130,12 +132,13 @@ function joinNeighbours(
   return joined;
 }
 
-function withAnswer({ steps, label, answer }: DiagramRow, replies: DiagramRow): DiagramRow | undefined {
+function withAnswer(request: DiagramRow, replies: DiagramRow): DiagramRow | undefined {
+  const { steps, answer } = request;
   const ids = steps.flatMap(({ id }) => id ?? []);
   const isAnswer = replies.steps.every(({ replyTo, fate }) => fate === undefined && ids.includes(replyTo ?? -1));
   if (answer !== undefined || steps[0].type === 'invocation' || !isAnswer || replies.steps.length !== ids.length)
     return undefined;
-  return { steps: [...steps, ...replies.steps], label, answer: replies.label };
+  return { ...request, steps: [...steps, ...replies.steps], answer: replies.label };
 }
 
 function repeated(first: DiagramRow, second: DiagramRow): DiagramRow | undefined {

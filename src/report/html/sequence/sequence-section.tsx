@@ -9,7 +9,7 @@ import { type CaseView, neededConditions } from '../case/case-view.ts';
 import { relatedOperations, requiredFaults } from '../case/relevant.ts';
 import { Diagram } from './diagram.tsx';
 import { shownFaults, shownOperations, untestedFaults } from './history-steps.ts';
-import { lanesOf } from './lanes.ts';
+import { arrangeLanes } from './lanes.ts';
 import { diagramRows, drawnSteps } from './rows.ts';
 import { nodesIn, type StepSequence } from './step.ts';
 import { wallRemarks } from './walls.tsx';
@@ -39,7 +39,7 @@ export function SequenceSection({
     elections < sequence.elections && `${elections} of ${countOf(sequence.elections, 'election')}`,
     (sequence.leaders.length > 0 || elections > 0) && '★ elected leader',
     sequence.outages.some(({ node, state }) => state !== 'cut off' && nodes.has(node)) && 'hatched: down or paused',
-    ...wallRemarks(lanesOf(sequence, drawnSteps(rows)).walls, chosen),
+    ...wallRemarks(arrangeLanes(sequence, drawnSteps(rows)).walls, chosen),
     hiddenFaults.length > 0 && `${countOf(hiddenFaults.length, 'more required fault')} below`,
     omitted.length > 0 && `${countOf(omitted.length, 'more operation')} in the table below`,
     view.history.operations.some(isLivelock) && 'of a livelock, only the first and the last messages are kept',

@@ -53,7 +53,7 @@ export interface RunStep {
 }
 
 /** The links that a fault has cut. */
-export interface Cut {
+export interface PartitionCut {
   /** Whether the fault has a row. */
   readonly isShown: boolean;
   readonly fromNanos: number;
@@ -82,7 +82,7 @@ export interface StepSequence {
   /** The servers that lead a group throughout. */
   readonly leaders: readonly string[];
   readonly outages: readonly Downtime[];
-  readonly cuts: readonly Cut[];
+  readonly cuts: readonly PartitionCut[];
   /** The servers through which a missing value should have passed, in that order. */
   readonly route?: readonly string[] | undefined;
   /** The keys, ids and values of the violation. Labels prefer them. */

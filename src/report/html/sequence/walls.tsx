@@ -1,7 +1,7 @@
 // Draws the walls of partitions, and names their sides above the lifelines.
 import type { VNode } from 'preact';
 import { countOf } from '../../../history/text/plain-text.ts';
-import { isStoppedBy, type Side, type Wall } from './lanes.ts';
+import { isStoppedBy, type PartitionSide, type Wall } from './lanes.ts';
 import type { RunStep } from './step.ts';
 
 /** In pixels. */
@@ -9,19 +9,19 @@ const SIZE = { thickness: 8, arrowEvery: 36, character: 6.2 };
 export const SIDES_HEIGHT = 20;
 
 /** Where the lifelines are. */
-export interface Columns {
+export interface LifelinePlaces {
   readonly spacing: number;
   xOf(this: void, node: string): number;
 }
 
 /** A wall is as thin as a line, unless it takes in lifelines that reach both of its sides. */
-export function edgesOf({ left, right }: Wall, { spacing, xOf }: Columns): readonly [number, number] {
+export function edgesOf({ left, right }: Wall, { spacing, xOf }: LifelinePlaces): readonly [number, number] {
   const inset = (spacing - SIZE.thickness) / 2;
   return [xOf(left) + inset, xOf(right) - inset];
 }
 
 /** The x at which a lost message hits a wall. Undefined if it was lost for another reason. */
-export function hitOf(step: RunStep, walls: readonly Wall[], columns: Columns): number | undefined {
+export function hitOf(step: RunStep, walls: readonly Wall[], columns: LifelinePlaces): number | undefined {
   const [from, to] = [columns.xOf(step.from!), columns.xOf(step.node)];
   const edges = walls
     .filter(({ cut }) => isStoppedBy(cut, step))
@@ -32,7 +32,7 @@ export function hitOf(step: RunStep, walls: readonly Wall[], columns: Columns): 
 
 interface WallProps {
   readonly wall: Wall;
-  readonly columns: Columns;
+  readonly columns: LifelinePlaces;
   readonly top: number;
   readonly bottom: number;
 }
@@ -56,7 +56,13 @@ export function WallView({ wall, columns, top, bottom }: WallProps): VNode | nul
 }
 
 /** A bracket above each side, with its servers or, if they don't fit, their number. */
-export function SideNames({ sides, columns }: { readonly sides: readonly Side[]; readonly columns: Columns }): VNode {
+export function SideNames({
+  sides,
+  columns,
+}: {
+  readonly sides: readonly PartitionSide[];
+  readonly columns: LifelinePlaces;
+}): VNode {
   const overhang = Math.min(48, columns.spacing / 2 - 4);
   return (
     <>

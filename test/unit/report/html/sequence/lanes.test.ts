@@ -2,9 +2,9 @@ import * as fc from 'fast-check';
 import { render } from 'preact-render-to-string';
 import { expect, test } from 'vitest';
 import { Diagram } from '../../../../../src/report/html/sequence/diagram.tsx';
-import { lanesOf } from '../../../../../src/report/html/sequence/lanes.ts';
+import { arrangeLanes } from '../../../../../src/report/html/sequence/lanes.ts';
 import { diagramRows } from '../../../../../src/report/html/sequence/rows.ts';
-import type { Cut, RunStep, StepSequence } from '../../../../../src/report/html/sequence/step.ts';
+import type { PartitionCut, RunStep, StepSequence } from '../../../../../src/report/html/sequence/step.ts';
 import { everyMatch } from '../../../../helpers/report/html.ts';
 
 type Link = readonly [string, string];
@@ -12,14 +12,14 @@ type Link = readonly [string, string];
 const across = (from: string, to: string) => from.split(' ').flatMap((a) => to.split(' ').map((b): Link => [a, b]));
 const split = (a: string, b: string) => [...across(a, b), ...across(b, a)];
 
-function cutOf(links: readonly Link[], fields: Partial<Cut> = {}): Cut {
+function cutOf(links: readonly Link[], fields: Partial<PartitionCut> = {}): PartitionCut {
   const bySender = [...Map.groupBy(links, ([from]) => from)];
   const blocked = Object.fromEntries(bySender.map(([from, own]) => [from, own.map(([, to]) => to)]));
   return { isShown: true, fromNanos: 0, toNanos: 1e9, blocked, ...fields };
 }
 
 /** Messages such as `c1>n1`, or `n1xn2` for a lost one. */
-function sequenceOf(messages: string, ...cuts: Cut[]): StepSequence {
+function sequenceOf(messages: string, ...cuts: PartitionCut[]): StepSequence {
   const steps = messages.split(' ').map((text, i): RunStep => {
     const [from, node] = text.split(/[>x]/) as [string, string];
     const fate = text.includes('x') ? 'lost' : undefined;
@@ -31,7 +31,7 @@ function sequenceOf(messages: string, ...cuts: Cut[]): StepSequence {
 
 /** The lifelines, with `|` where a wall begins. */
 function layoutOf(sequence: StepSequence): string {
-  const { nodes, walls } = lanesOf(sequence, sequence.steps);
+  const { nodes, walls } = arrangeLanes(sequence, sequence.steps);
   const signs = { left: '<', right: '>' };
   return nodes
     .flatMap((node) => [
@@ -57,7 +57,7 @@ test('where the sides change, the order is that of the partition that the failur
   const other = cutOf(split('n1', 'n2 n3'), { fromNanos: 2, isShown: false });
   const sequence = sequenceOf('n1>n3 n1xn2 n1xn3 n1xn2', needed, other);
   expect(layoutOf(sequence)).toBe('n1 | n3 | n2');
-  expect(lanesOf(sequence, sequence.steps).sides.map(({ servers }) => servers)).toEqual([['n1', 'n3'], ['n2']]);
+  expect(arrangeLanes(sequence, sequence.steps).sides.map(({ servers }) => servers)).toEqual([['n1', 'n3'], ['n2']]);
 });
 
 test('a lost message ends at the wall, which lasts as long as the cut', () => {
@@ -80,7 +80,7 @@ test('under any cut, a wall says only what is true', () => {
     const cut = isMutual ? oneWay.flatMap(([a, b]) => split(a, b)) : oneWay;
     const isCut = (a: string, b: string) => cut.some(([from, to]) => from === a && to === b);
     const sequence = sequenceOf(messages.map(([a, b]) => `${a}${isCut(a, b) ? 'x' : '>'}${b}`).join(' '), cutOf(cut));
-    const { nodes, walls } = lanesOf(sequence, sequence.steps);
+    const { nodes, walls } = arrangeLanes(sequence, sequence.steps);
     expect(new Set(nodes).size).toBe(nodes.length);
     expect(nodes).toEqual(expect.arrayContaining(messages.flat()));
     const isFree = (a: string) => nodes.every((b) => !isCut(a, b) && !isCut(b, a));
