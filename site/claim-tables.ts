@@ -12,8 +12,8 @@ export function claimTables({ claim, variants }: System): string {
       claim.guarantees.map(({ name, promise, evidence }) => [`\`${name}\``, escaped(promise), evidence]),
     ),
     ...section(
-      'Measured trade-offs',
-      ['trade-off', 'meaning'],
+      'Measured prices',
+      ['price', 'meaning'],
       claim.tradeoffs.map(({ name, meaning }) => [`\`${name}\``, escaped(meaning)]),
     ),
     ...section(

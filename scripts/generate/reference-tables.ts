@@ -15,12 +15,12 @@ type Table = readonly (readonly string[])[];
 /** The tables that are generated from definitions, by the page that has them. */
 export const REFERENCE_TABLES: Readonly<Record<string, () => readonly Table[] | Promise<readonly Table[]>>> = {
   'docs/how-to/own-domain.md': () => [optionTable('an operation', 'OperationDefinition')],
+  'docs/internals/schedules.md': scheduleTables,
   'docs/reference/atomicity.md': () => [optionTable('`workloads.atomic`', 'AtomicOptions')],
   'docs/reference/bundled-stores.md': storeTables,
   'docs/reference/cli.md': commandTables,
   'docs/reference/live.md': () => [optionTable('`live`', 'LiveSettings')],
   'docs/reference/nemesis.md': faultTables,
-  'docs/reference/search.md': scheduleTables,
   'docs/reference/test-file.md': testFileTables,
   'docs/reference/workloads.md': workloadTables,
 };
@@ -48,7 +48,7 @@ async function commandTables(): Promise<readonly Table[]> {
     const name = command.name();
     const inherited = ['live', 'maelstrom', 'campaign'].includes(name) ? flagsOf('run') : [];
     const flags = flagsOf(name).filter((flag) => !inherited.includes(flag));
-    return [quoted([name]), command.summary().replace(/ \*$/, ''), quoted(flags)];
+    return [quoted([name]), command.summary(), quoted(flags)];
   });
   return [[['command', 'purpose', 'flags'], ...rows]];
 }

@@ -9,75 +9,71 @@ interface CommandEntry {
   readonly load: () => Promise<CommandDefinition>;
 }
 
-/** The commands under their headings, in the order of the help. */
-const GROUPS: Readonly<Record<string, Readonly<Record<string, CommandEntry>>>> = {
-  'Test a system:': {
-    init: {
-      summary: 'write a starter test for your service',
-      load: async () => (await import('./commands/init.ts')).INIT,
-    },
-    run: {
-      summary: 'run tests under faults and check their histories',
-      load: async () => (await import('./commands/run.ts')).RUN,
-    },
-    check: { summary: 'check recorded histories', load: async () => (await import('./commands/check.ts')).CHECK },
-    replay: { summary: 'replay a case or a seed', load: async () => (await import('./commands/replay.ts')).REPLAY },
-    shrink: { summary: 'minimize a failing case', load: async () => (await import('./commands/shrink.ts')).SHRINK },
-    explain: { summary: 'explain why a case fails', load: async () => (await import('./commands/explain.ts')).EXPLAIN },
-    report: {
-      summary: 'regenerate a report from stored results',
-      load: async () => (await import('./commands/report.ts')).REPORT,
-    },
-    list: {
-      summary: 'list systems, faults and incidents',
-      load: async () => (await import('./commands/list.ts')).LIST,
-    },
+/** The commands of a user's day, in the order of the help. */
+const DAILY: Readonly<Record<string, CommandEntry>> = {
+  init: {
+    summary: 'write a starter test for your service',
+    load: async () => (await import('./commands/init.ts')).INIT,
   },
-  'Run with other defaults:': {
-    live: {
-      summary: 'test real servers on this machine (one seed)',
-      load: async () => (await import('./commands/run-as.ts')).LIVE,
-    },
-    maelstrom: {
-      summary: 'test a Maelstrom-protocol program (one seed)',
-      load: async () => (await import('./commands/run-as.ts')).MAELSTROM,
-    },
-    campaign: {
-      summary: 'run many seeds, with resumable results',
-      load: async () => (await import('./commands/run-as.ts')).CAMPAIGN,
-    },
+  run: {
+    summary: 'run tests under faults and check their histories',
+    load: async () => (await import('./commands/run.ts')).RUN,
   },
-  'Search at scale:': {
-    merge: { summary: 'merge the shards of a campaign', load: async () => (await import('./commands/merge.ts')).MERGE },
-    worker: {
-      summary: 'execute runs for campaigns on other machines',
-      load: async () => (await import('./commands/worker.ts')).WORKER,
-    },
-    determinism: {
-      summary: 'verify that runs are deterministic',
-      load: async () => (await import('./commands/determinism.ts')).DETERMINISM,
-    },
+  live: {
+    summary: 'test real servers on this machine (one seed)',
+    load: async () => (await import('./commands/run-as.ts')).LIVE,
   },
-  'Explore the reference systems:': {
-    tour: {
-      summary: 'a one-minute demonstration of the CAP trade-off',
-      load: async () => (await import('./commands/tour.ts')).TOUR,
-    },
-    recall: {
-      summary: 'verify that the checkers detect every injected bug',
-      load: async () => (await import('./commands/recall.ts')).RECALL,
-    },
-    boundary: {
-      summary: 'find the faults that break each guarantee',
-      load: async () => (await import('./commands/boundary.ts')).BOUNDARY,
-    },
+  check: { summary: 'check recorded histories', load: async () => (await import('./commands/check.ts')).CHECK },
+  replay: { summary: 'replay a case or a seed', load: async () => (await import('./commands/replay.ts')).REPLAY },
+  shrink: { summary: 'minimize a failing case', load: async () => (await import('./commands/shrink.ts')).SHRINK },
+  explain: { summary: 'explain why a case fails', load: async () => (await import('./commands/explain.ts')).EXPLAIN },
+  report: {
+    summary: 'regenerate a report from stored results',
+    load: async () => (await import('./commands/report.ts')).REPORT,
+  },
+  list: { summary: 'list systems, faults and incidents', load: async () => (await import('./commands/list.ts')).LIST },
+  tour: {
+    summary: 'show the price of each CAP choice, in a minute',
+    load: async () => (await import('./commands/tour.ts')).TOUR,
   },
 };
 
-/** All other commands are experimental, as docs/reference/stability.md says. */
-const STABLE: readonly string[] = ['run', 'live', 'check', 'replay', 'shrink', 'report', 'list'];
+/** The commands that the help only names. */
+const OTHERS: Readonly<Record<string, CommandEntry>> = {
+  maelstrom: {
+    summary: 'test a Maelstrom-protocol program (one seed)',
+    load: async () => (await import('./commands/run-as.ts')).MAELSTROM,
+  },
+  recall: {
+    summary: 'verify that the checkers detect every injected bug',
+    load: async () => (await import('./commands/recall.ts')).RECALL,
+  },
+  campaign: {
+    summary: 'run many seeds, with resumable results',
+    load: async () => (await import('./commands/run-as.ts')).CAMPAIGN,
+  },
+  merge: { summary: 'merge the shards of a campaign', load: async () => (await import('./commands/merge.ts')).MERGE },
+  worker: {
+    summary: 'execute runs for campaigns on other machines',
+    load: async () => (await import('./commands/worker.ts')).WORKER,
+  },
+  determinism: {
+    summary: 'verify that runs are deterministic',
+    load: async () => (await import('./commands/determinism.ts')).DETERMINISM,
+  },
+  boundary: {
+    summary: 'find the faults that break each guarantee',
+    load: async () => (await import('./commands/boundary.ts')).BOUNDARY,
+  },
+};
+
+/** As docs/reference/stability.md says. */
+const EXPERIMENTAL: readonly string[] = ['campaign', 'merge', 'worker', 'determinism', 'boundary'];
+
+const OTHER_NAMES = Object.keys(OTHERS).map((name) => (EXPERIMENTAL.includes(name) ? `${name}*` : name));
 
 const HELP = `
+More commands: ${OTHER_NAMES.join(' ')}
 Commands with * are experimental: they may change in a minor version.
 
 Exit codes: 0 holds, 1 violated, 2 unknown or vacuous, 130 interrupted,
@@ -120,25 +116,19 @@ export async function buildProgram(
     .configureHelp({ subcommandTerm: (command) => command.name() })
     .exitOverride()
     .configureOutput({ writeOut: terminal.out, writeErr: terminal.err, outputError: () => undefined });
-  const all = Object.entries(GROUPS).flatMap(([group, entries]) =>
-    Object.entries(entries).map(([name, entry]) => ({ ...entry, name, group })),
-  );
-  const requested = all.filter(({ name }) => name === first);
+  const all = Object.entries({ ...DAILY, ...OTHERS });
+  const requested = all.filter(([name]) => name === first);
   const needsOnlySummaries = ['--version', '-V', '--help', '-h'].includes(first ?? '');
-  for (const { name, group, summary, load } of requested.length > 0 ? requested : all) {
-    const isStable = STABLE.includes(name);
-    const command = program
-      .command(name)
-      .helpGroup(group)
-      .summary(isStable ? summary : `${summary} *`);
+  for (const [name, { summary, load }] of requested.length > 0 ? requested : all) {
+    const command = program.command(name, { hidden: name in OTHERS }).summary(summary);
     if (needsOnlySummaries) continue;
     const [definition, { describeCommand, invoke }] = await Promise.all([load(), import('./bind-command.ts')]);
     describeCommand(command, definition);
-    if (!isStable)
+    if (EXPERIMENTAL.includes(name))
       command.description(
         `${definition.description}\n\nThis command is experimental: it may change in a minor version.`,
       );
     command.action(async () => exit(await invoke(command, definition, terminal, { bundled, programArgs })));
   }
-  return program.commandsGroup('Help:').helpCommand(true);
+  return program.helpCommand(true);
 }

@@ -1,5 +1,5 @@
 // The vocabulary of `--faults` and of a test's `faults`: a list of presets, kinds, partition shapes and aliases, and
-// optionally exclusions and a schedule.
+// optionally exclusions and a schedule. Schedules are internals: they are accepted, but no help or error offers them.
 import { UsageError } from '../support/errors.ts';
 import { UnknownNameError } from '../support/unknown-name-error.ts';
 import { exclude, excludedBy, isExclusion } from './exclusions.ts';
@@ -25,7 +25,7 @@ export const DEFAULT_PRESET = 'default';
 
 type FaultAlias = 'kill' | 'clock' | 'network';
 
-/** An item of a test's `faults`: a kind, a partition shape, an alias, a preset, a schedule or an exclusion. */
+/** An item of a test's `faults`: a kind, a partition shape, an alias, a preset or an exclusion. */
 export type FaultName =
   FaultKind | PartitionShape | FaultAlias | PresetName | ScheduleName | 'default' | `-${FaultKind | FaultAlias}`;
 
@@ -105,7 +105,7 @@ export function resolveFaults(names: readonly string[], vocabulary: FaultVocabul
     const kind = findKind(name, customKinds);
     if (kind !== undefined) return kind;
     const presetNames = presets.map((preset) => preset.name);
-    const available = [...presetNames, ...FAULT_NAMES, ...customKinds.map(nameOfKind), ...SCHEDULE_NAMES];
+    const available = [...presetNames, ...FAULT_NAMES, ...customKinds.map(nameOfKind)];
     throw new UnknownNameError('fault', name, [...new Set(available)]);
   });
   const { shapes, cuts, ...rhythm } = style;

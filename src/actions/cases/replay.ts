@@ -183,7 +183,7 @@ async function report(
       isViolated(shown.result) ? describeFailure(failure, system) : describeVerdict(failure, score),
       ...(isOnlyPrice && isViolated(shown.result) ? ['  This is no failure: the system gives it up on purpose.'] : []),
       ...(options.verbose === true ? ['', formatScore('all verdicts:', score, system)] : notes),
-      ...(schedule === undefined ? [] : [`schedule: ${schedule}`]),
+      ...(schedule === undefined || options.verbose !== true ? [] : [`schedule: ${schedule}`]),
       replayed.conclusion,
       `report: ${page ?? 'not written'}`,
       ...suggestNext(subject, shown, page === undefined ? givenCase : caseFile),

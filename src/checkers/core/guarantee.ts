@@ -141,7 +141,7 @@ export interface ChoiceTest {
   excusesIn?(this: void, history: History): readonly string[];
 }
 
-/** The number of times that a trade-off was observed, the number of opportunities for it, and an example in words. */
+/** The number of times that a price was observed, the number of opportunities for it, and an example in words. */
 export interface Measure {
   readonly observed: number;
   readonly of: number;

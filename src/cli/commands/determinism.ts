@@ -29,7 +29,7 @@ export const DETERMINISM: CommandDefinition<'seeds'> = {
   ],
   unlisted: [FOR_PROGRAMS],
   help: {
-    faults: "a preset, a list of faults or a schedule, as for `run` (default: a test's own faults, or everything)",
+    faults: "a preset or a list of faults, as for `run` (default: a test's own faults, or everything)",
   },
   defaults: { seeds: '1..20' },
   slowDefaults: { seeds: '1..4' },

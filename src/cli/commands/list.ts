@@ -9,7 +9,7 @@ import { FAULT_NAMES, resolveFaults } from '../../nemesis/fault-names.ts';
 import { FAULTS } from '../../nemesis/faults/catalogue.ts';
 import { type Preset, presetOf, PRESETS } from '../../nemesis/preset.ts';
 import type { Scenario } from '../../nemesis/scenario.generated.ts';
-import { SCHEDULE_PARTS } from '../../nemesis/schedules/catalogue.ts';
+import { SCHEDULE_NAMES, SCHEDULE_PARTS } from '../../nemesis/schedules/catalogue.ts';
 import { formatTable, wrapLine } from '../../report/reporters/text/table.ts';
 import { withCap } from '../../report/reporters/text/words.ts';
 import { SIMULATED_STORES } from '../../services/stores/catalogue.ts';
@@ -22,7 +22,7 @@ import { isSourceFile } from '../options/find-modules.ts';
 export const LIST: CommandDefinition = {
   description:
     'Lists the available systems, faults and incidents. Pass a system name to see its guarantees, the faults it ' +
-    'tolerates, its settings, its variants and its experiments. Pass the name of a preset, schedule, fault or incident to see what it does. ' +
+    'tolerates, its settings, its variants and its experiments. Pass the name of a preset, fault or incident to see what it does. ' +
     `It also describes these real stores: ${[...SIMULATED_STORES.keys()].join(', ')}.`,
   argument: ['[system...]', 'show details of these systems, stores, test files, faults or incidents'],
   options: ['json', 'module'],
@@ -42,11 +42,9 @@ export const LIST: CommandDefinition = {
       const owner = all.find((system) => system.variants.some((one) => `${system.name}/${one.name}` === name));
       return [owner?.name ?? parseDesign(name).system, ...settings.map((system) => system.name)];
     });
-    const known = [
-      ...[...all, ...allPresets(all), ...allIncidents(all), ...SCHEDULE_PARTS].map(({ name }) => name),
-      ...FAULT_NAMES,
-    ];
-    for (const name of names) parseName('system, fault or incident', name, [...new Set(known)]);
+    const known = [...[...all, ...allPresets(all), ...allIncidents(all)].map(({ name }) => name), ...FAULT_NAMES];
+    for (const name of names)
+      if (!SCHEDULE_NAMES.includes(name)) parseName('system, fault or incident', name, [...new Set(known)]);
     const systems = names.length === 0 ? exported : all.filter(({ name }) => names.includes(name));
     if (flags.json === true) terminal.out(`${JSON.stringify(describeAll(systems, all), undefined, 2)}\n`);
     else if (names.length === 0) terminal.out(formatOverview(systems));
@@ -120,7 +118,6 @@ function formatDetails(systems: readonly System[], name: string, columns = Infin
   const rows = [
     ['Faults', preset.kinds.join(', ')],
     ['Rarely', preset.rareKinds.join(', ')],
-    ['Schedules', preset.schedule ?? (preset.isOpen === true ? '' : [preset.rotation ?? []].flat().join(', '))],
     ['Source', incident?.source ?? ''],
     ['Run it', `capcheck run ${quoted(...choice)}`],
   ].filter(([, text]) => text !== '');
@@ -164,7 +161,7 @@ function formatSystem(system: System, columns: number): readonly string[] {
       claim.guarantees.map((guarantee) => [guarantee.name, `${guarantee.promise} [${termsText(guarantee)}]`]),
     ),
     ...section(
-      'Trade-offs (counted, but never a failure)',
+      'Prices (counted, but never a failure)',
       claim.tradeoffs.map((tradeoff) => [tradeoff.name, tradeoff.meaning]),
     ),
     ...section(

@@ -25,7 +25,7 @@ export const PLAN_OPTIONS: Table<Required<PlanOptions> & { readonly set: readonl
     ),
     faults: value(
       '--nemesis, --faults <names>',
-      "a preset, a comma-separated list of faults such as partition,crash, or a schedule such as write-storm,idle; a leading minus leaves a kind out, as in default,-power-loss (see `capcheck list`; default: the test's or variant's own faults, none with --bin, otherwise every supported preset)",
+      "a preset such as split-brain, or a comma-separated list of faults such as partition,crash; a leading minus leaves a kind out, as in default,-power-loss (see `capcheck list`; default: the test's or variant's own faults, none with --bin, otherwise every supported preset)",
       (_, given) => faultListName(given),
     ),
     scenario: text(

@@ -63,7 +63,6 @@ export const EXPERIMENTAL_NAMES: readonly OptionName[] = [
   'inspect',
   'trace',
   'goOverlay',
-  'bin',
 ];
 
 /** @throws UsageError or UnknownNameError for an invalid value */

@@ -17,7 +17,7 @@ import type { Override } from './overrides.ts';
 import type { Runner, System, SystemPlan, Variant } from './system.ts';
 
 /**
- * A claim with defaults: no trade-offs, no `outsideFaultModel` faults, and one second to recover. The default fault
+ * A claim with defaults: no `tradeoffs`, no `outsideFaultModel` faults, and one second to recover. The default fault
  * model allows partitions, crashes, power losses, pauses, and lost, duplicated, reordered and delayed messages. Clocks
  * are up to 5 ms wrong, unless `clockOffsetMicros` states another bound, and disks survive. With a `runner`, the default is to allow every fault that the runner supports. In
  * `faultModel.faults`, `default` stands for the default kinds, as in `['default', 'slow-disk']`.

@@ -98,7 +98,7 @@ function whyInvalid({ name, type, covered }: SettingFacts, value: GivenValue): s
 }
 
 /**
- * Returns the system that is checked only for one of its prices: `refusal`, or the name of a trade-off. It runs the same
+ * Returns the system that is checked only for one of its prices: `refusal`, or a name in `tradeoffs`. It runs the same
  * code on the same plans.
  *
  * @throws UnknownNameError for any other name

@@ -54,7 +54,7 @@ export type Prediction = MeasurePrediction | GuaranteePrediction;
 type Limits = readonly [min: number | string, max: number | string];
 
 export interface MeasurePrediction extends Requests {
-  /** A measure of the profile, or the name of a trade-off, which counts whole runs. */
+  /** A measure of the profile, or the name of a price, which counts whole runs. */
   readonly measure: ProfileMeasure | (string & {});
   /** How it compares with the control. `zero` means that the control shows it, and the design never does. */
   readonly is?: 'higher' | 'lower' | 'same' | 'zero';
@@ -185,6 +185,6 @@ function whyUntestable(prediction: MeasurePrediction, designs: readonly Experime
   if ([by ?? [], within ?? []].flat().some((limit) => limit !== 0 && isLatency !== (typeof limit === 'string')))
     return isLatency ? `needs limits with units, such as '5ms'` : 'needs limits that are numbers';
   if (!isProfileMeasure(measure))
-    return (operation ?? situation) && 'names an operation or a situation, but a trade-off counts whole runs';
+    return (operation ?? situation) && 'names an operation or a situation, but a price counts whole runs';
   return designs.every((design) => operation ?? design.operation) ? undefined : 'needs an "operation"';
 }

@@ -346,6 +346,6 @@ export interface Design {
   /** The name of the system as it was defined. */
   readonly system: string;
   readonly settings: Settings;
-  /** `refusal`, or the name of a trade-off. */
+  /** `refusal`, or a name in `tradeoffs`. */
   readonly price?: string;
 }

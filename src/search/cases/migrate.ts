@@ -67,7 +67,7 @@ function replaceTactics(plan: Fields): { plan: Record<string, unknown>; migrated
   const tactics = [...new Set(stored.map((name) => REMOVED_TACTICS.get(name) ?? name))];
   return {
     plan: { ...plan, ambush: { ...ambush, tactics } },
-    migrated: `Other tactics stand in for ${removed.join(' and ')}, which capcheck 1.6 removed.`,
+    migrated: `Another ambush stands in for ${removed.join(' and ')}, which capcheck 1.6 removed.`,
   };
 }
 

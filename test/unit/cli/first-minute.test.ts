@@ -5,9 +5,9 @@ import { temporaryFolder } from '../../helpers/temporary-folder.ts';
 const run = async (...args: readonly string[]): Promise<string> =>
   (await runCliHere('run', ...args, '--workers', '1', '--out', temporaryFolder())).out;
 
-test('the result of a model defines its trade-offs and the scope of its choice', async () => {
+test('the result of a model defines its prices and the scope of its choice', async () => {
   const out = await run('dynamo', '--faults', 'split-brain', '--seeds', '1..2');
-  expect(out).toMatch(/resurrected-items: \d+ of \d+ \(trade-off: removed items that reappear/);
+  expect(out).toMatch(/resurrected-items: \d+ of \d+ \(price: removed items that reappear/);
   expect(out).toMatch(/all answered[^]*\n +scope of its CAP choice: All reads and writes/);
 });
 

@@ -1,11 +1,23 @@
 import { expect, test } from 'vitest';
+import { buildProgram } from '../../../src/cli/program.ts';
+import { processTerminal } from '../../../src/report/terminal.ts';
+import { entryFile } from '../../../src/support/package-files.ts';
 import { runCliHere } from '../../helpers/run-cli-here.ts';
 
 const { out } = await runCliHere('--help');
-const NAMES = [...out.matchAll(/^ {2}([a-z]+) {2}/gm)].flatMap(([, name = '']) => (name === 'help' ? [] : [name]));
+const { commands } = await buildProgram('--help', processTerminal(), entryFile('models/index'), () => undefined);
+const NAMES = commands.map((command) => command.name());
 
-test('every command has help', () => {
-  expect(NAMES.length).toBeGreaterThan(10);
+test('the help describes the daily commands, and names all others in one line', () => {
+  const daily = [...out.matchAll(/^ {2}(?!help)([a-z]+) {2}/gm)].map(([, name]) => name);
+  const [line, others = ''] = /^More commands: (.*)/m.exec(out)!;
+  expect(daily).toEqual(['init', 'run', 'live', 'check', 'replay', 'shrink', 'explain', 'report', 'list', 'tour']);
+  expect([...daily, ...others.match(/\w+/g)!]).toEqual(NAMES);
+  expect(line.length).toBeLessThanOrEqual(80);
+});
+
+test('"help" also explains a command that the help only names', async () => {
+  expect((await runCliHere('help', 'merge')).out).toContain('Usage: capcheck merge');
 });
 
 test.each(NAMES)('the examples of %s use only documented options', async (name) => {

@@ -2,6 +2,8 @@ import { describe, expect, test } from 'vitest';
 import { defineSystem, workloads } from '../../../src/api/index.ts';
 import { addClients } from '../../../src/api/unstable/simulation.ts';
 import { SYNOD } from '../../../src/models/synod/system.ts';
+import { resolveFaults } from '../../../src/nemesis/fault-names.ts';
+import { SCHEDULE_NAMES } from '../../../src/nemesis/schedules/catalogue.ts';
 import { drawPlan } from '../../../src/search/plans/draw-plan.ts';
 import { simulate, simulatePlan } from '../../../src/search/plans/run-plan.ts';
 import { shrinkPlan } from '../../../src/search/shrink/shrink-plan.ts';
@@ -43,9 +45,29 @@ describe.each(SYSTEMS)('the schedules of $name', (system) => {
   });
 });
 
-test('replay prints the schedule', async () => {
-  const flags = ['--seed', '1', '--faults', 'idle,write-storm', '--out', temporaryFolder()];
-  expect((await runCliHere('replay', 'synod', ...flags)).out).toMatch(/\nschedule: mixed\+write-storm\S*\+idle\S*\n/);
+test('--faults accepts schedules, and only a verbose replay prints them', async () => {
+  const argv = ['replay', 'synod', '--seed', '1', '--faults', 'idle,write-storm', '--out', temporaryFolder()];
+  expect((await runCliHere(...argv, '--verbose')).out).toMatch(/\nschedule: mixed\+write-storm\S*\+idle\S*\n/);
+  expect(await runCliHere(...argv)).toMatchObject({ code: 0, out: expect.not.stringContaining('schedule') });
+});
+
+test.each(SCHEDULE_NAMES)('%s is accepted as a fault, and by list', async (name) => {
+  expect(resolveFaults([name]).schedule).toBe(name);
+  expect((await runCliHere('list', name)).out).toContain(`--faults ${name}`);
+});
+
+test.each([
+  ['run synod --faults xyzzy', 'split-brain'],
+  ['list xyzzy', 'split-brain'],
+  ['list', 'split-brain'],
+  ['list gameday', 'partition'],
+  ['list --help', 'preset'],
+  ['run --help', 'preset'],
+])('"%s" offers no schedule', async (line, offered) => {
+  const { out, err } = await runCliHere(...line.split(' '));
+  const words: readonly string[] = (out + err).toLowerCase().match(/[\w-]+/g)!;
+  expect(words).toContain(offered);
+  expect(words.filter((word) => word.startsWith('schedule') || SCHEDULE_NAMES.includes(word))).toEqual([]);
 });
 
 test('servers fail forever only if the fault model or the user says so', () => {
@@ -83,7 +105,7 @@ test.each([
   ['spanner', 'chains+idle', 'cannot be combined'],
   ['spanner', 'lasting+permanent', 'cannot be combined'],
   ['spanner', 'bridge+same-targets', 'requires "partition" in place of a shape'],
-  ['spanner', 'write-strom', 'Did you mean "write-storm"?'],
+  ['spanner', 'write-strom', 'unknown fault "write-strom"'],
 ])('%s refuses --faults %s', (system, preset, message) => {
   expect(() => drawPlan(systemNamed(system), { seed: 1, preset })).toThrow(message);
 });

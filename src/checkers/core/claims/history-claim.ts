@@ -58,7 +58,7 @@ export interface HistoryClaim extends Vocabulary {
   readonly caveats?: readonly string[];
   /** The system's guarantees. Each run is checked against all of them. */
   readonly guarantees: readonly Guarantee[];
-  /** Properties that the system gives up on purpose. Trade-offs are measured, and never fail a run. */
+  /** Its prices: what the system gives up on purpose. They are measured, and never fail a run. */
   readonly tradeoffs: readonly Tradeoff[];
 }
 

@@ -70,7 +70,7 @@ function priceOf({ name, meaning, measure, givesUp }: Tradeoff): Guarantee {
   const what = givesUp === undefined ? `The run shows ${words(name)}` : 'A read missed an acknowledged update';
   return {
     name,
-    promise: `There are no ${words(name)}. The trade-off counts ${meaning}.`,
+    promise: `There are no ${words(name)}. This price counts ${meaning}.`,
     evidence: 'black-box',
     anomalies: { [name]: `${what}.`, [name + IN_PARTITION]: `${what}.` },
     check(history) {

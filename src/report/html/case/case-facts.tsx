@@ -36,7 +36,6 @@ export function CaseFacts({ view }: { readonly view: CaseView }): VNode | null {
         )}
         {witness !== undefined && <Fact name="Anomaly">{shownKind(witness.guarantee, witness.anomaly.kind)}</Fact>}
         {result.scenario === undefined && <Fact name="Preset">{result.preset}</Fact>}
-        {run.plan.schedule !== undefined && <Fact name="Schedule">{run.plan.schedule}</Fact>}
         {result.scenario !== undefined && <Fact name="Scenario">{result.scenario.name}</Fact>}
         {result.outsideFaultModel !== null && <Fact name="Outside the fault model">{result.outsideFaultModel}</Fact>}
         <Fact name="Seed">{result.seed}</Fact>

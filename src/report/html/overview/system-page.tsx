@@ -137,7 +137,7 @@ function FaultModelFacts({ claim }: { readonly claim: Claim }): VNode {
   );
 }
 
-/** The documented trade-offs of a system, with and without faults. They are neither a pass nor a failure. */
+/** The documented prices of a system, with and without faults. They are neither a pass nor a failure. */
 function TradeoffTable({ view }: { readonly view: ReportView }): VNode | null {
   const { correct } = view.groups;
   const { tradeoffs } = scoreRuns(correct);
@@ -148,16 +148,16 @@ function TradeoffTable({ view }: { readonly view: ReportView }): VNode | null {
     'without faults': scoreRuns(correct.filter(({ faults }) => faults.length === 0)),
   };
   return (
-    <Section id="tradeoffs" title="Documented trade-offs">
+    <Section id="tradeoffs" title="Documented prices">
       <p class="quiet">
         Properties that a system gives up by design. They are measured, and never fail a run. Samples of fewer than{' '}
-        {MIN_SAMPLE} have no percentage. To see one in a run, replay its seed with the trade-off after the system's
-        name, as in <code>{`${view.names[0]}+${tradeoffs[0]!.name}`}</code>.
+        {MIN_SAMPLE} have no percentage. To see one in a run, replay its seed with the price after the system's name, as
+        in <code>{`${view.names[0]}+${tradeoffs[0]!.name}`}</code>.
       </p>
-      <ScrollTable caption="Trade-offs observed within the fault model" class="numbers stacked">
+      <ScrollTable caption="Prices observed within the fault model" class="numbers stacked">
         <TableHead
-          titles={['trade-off', 'with faults', 'without faults', 'what is counted']}
-          classes={{ 'trade-off': 'name', 'what is counted': 'prose' }}
+          titles={['price', 'with faults', 'without faults', 'what is counted']}
+          classes={{ price: 'name', 'what is counted': 'prose' }}
         />
         <tbody>
           {tradeoffs.map(({ name }) => (

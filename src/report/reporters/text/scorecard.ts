@@ -46,7 +46,7 @@ export function formatScore(heading: string, score: Score | ClaimSummary, system
     .filter(({ rate }) => rate === undefined)
     .map(({ name, observed, of }) => {
       const meaning = claim?.tradeoffs.find((tradeoff) => tradeoff.name === name)?.meaning;
-      return `  ${name}: ${observed} of ${of} (trade-off${meaning === undefined ? '' : `: ${meaning}`})`;
+      return `  ${name}: ${observed} of ${of} (price${meaning === undefined ? '' : `: ${meaning}`})`;
     });
   const strength = 'strength' in score ? score.strength : undefined;
   const hasClients = system?.runner.capabilities?.interruptsRequests !== true;

@@ -68,21 +68,6 @@ test('a list of faults has one spelling, whatever its separators and repetitions
     expect(parseFlags({ faults })).toEqual({ faults: 'partition+crash' });
 });
 
-test('the help lists the commands in groups, those for a first test first', async () => {
-  const sections = await readSections();
-  expect(Object.keys(sections)).toEqual([
-    'Options',
-    'Test a system',
-    'Run with other defaults',
-    'Search at scale',
-    'Explore the reference systems',
-    'Help',
-    'Examples',
-    'Examples for your own software',
-  ]);
-  expect(sections['Test a system']?.slice(0, 3)).toEqual(['init', 'run', 'check']);
-});
-
 test('the help of run groups its flags, with those for models first', async () => {
   const sections = await readSections('run');
   const groups = Object.keys(sections);

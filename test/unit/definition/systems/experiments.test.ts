@@ -16,7 +16,7 @@ test.each([
   [{ predictions: [{ ...LATENCY, by: [4, 10] }] }, "needs limits with units, such as '5ms'"],
   [{ predictions: [{ ...LATENCY, by: ['10ms', '4ms'] }] }, 'a lower and an upper limit'],
   [{ predictions: [{ ...LATENCY, is: 'same', by: ['4ms', '10ms'] }] }, 'has "by", which needs'],
-  [{ predictions: [{ ...LATENCY, measure: 'lost-updates' }] }, 'a trade-off counts whole runs'],
+  [{ predictions: [{ ...LATENCY, measure: 'lost-updates' }] }, 'a price counts whole runs'],
   [{ predictions: [{ guarantee: 'liveness', is: 'higher' }] }, 'kept'],
 ])('an experiment with %j is refused', (changes, message) => {
   expect(() => defineSystem({ ...REGISTER.definition, experiments: [{ ...VALID, ...changes }] })).toThrow(message);

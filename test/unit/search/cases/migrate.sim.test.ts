@@ -322,6 +322,6 @@ test('an ambush with a removed tactic gets the nearest one', () => {
   const ambush = { tactics: ['reigns', 'stragglers', 'uneven-links', 'late-news'], untilMicros: 9, targets: {} };
   expect(migrateCase({ plan: { ambush } })).toEqual({
     plan: { ambush: { ...ambush, tactics: ['reigns', 'stragglers', 'blackouts'] } },
-    migrated: 'Other tactics stand in for uneven-links and late-news, which capcheck 1.6 removed.',
+    migrated: 'Another ambush stands in for uneven-links and late-news, which capcheck 1.6 removed.',
   });
 });
