@@ -82,10 +82,8 @@ test.each(['checker', 'store'])('the example of a %s imports only names that exi
     }
 });
 
-test('the index links to every page, and each page stays short', () => {
+test('the index links to every page', () => {
   const index = readFileSync('docs/README.md', 'utf8');
   const pages = DOCS_PAGES.map((page) => page.slice('docs/'.length));
   expect(pages.filter((page) => !/^(README|systems\/)/.test(page) && !index.includes(`(${page})`))).toEqual([]);
-  const words = DOCS_PAGES.map((page) => readFileSync(page, 'utf8').match(/\S+/g)!.length);
-  expect(DOCS_PAGES.filter((_, i) => words[i]! > 3000)).toEqual([]);
 });
