@@ -15,7 +15,7 @@ export function CaseFacts({ view }: { readonly view: CaseView }): VNode | null {
   const { failure, system, claim, history } = view;
   if (failure === undefined) return null;
   const witness = isPrice(failure.result) ? undefined : view.witness;
-  const { result, run, codeVersion } = failure;
+  const { result, codeVersion } = failure;
   const promise = witness === undefined ? undefined : findGuarantee(witness.guarantee, claim)?.promise;
   return (
     <Section id="facts" title="Case details">
