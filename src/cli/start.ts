@@ -22,5 +22,4 @@ await guardExitCode({ err: (text) => terminal.err(redactPrint(text)) }, argv, as
 });
 
 // The thread of an abandoned run may be blocked on a program that hangs, and would keep this process from ending.
-if (terminal.signal.aborted) setTimeout(() => process.kill(process.pid, 'SIGINT'), EXIT_MILLIS).unref();
-terminal.releaseSignal?.();
+if (terminal.releaseSignal?.()) setTimeout(() => process.kill(process.pid, 'SIGINT'), EXIT_MILLIS).unref();

@@ -20,8 +20,8 @@ export interface Terminal {
   readonly columns?: number | undefined;
   /** Aborted by Ctrl-C and SIGTERM. */
   readonly signal: AbortSignal;
-  /** Lets Ctrl-C end the command immediately again. Blocking work would otherwise ignore it. */
-  readonly releaseSignal?: () => void;
+  /** Lets Ctrl-C end the command immediately again. Blocking work would otherwise ignore it. Returns whether it came. */
+  readonly releaseSignal?: () => boolean;
 }
 
 /**
@@ -77,6 +77,7 @@ export function processTerminal(): Terminal {
     releaseSignal() {
       for (const name of SIGNALS) process.off(name, abort);
       interrupt?.end();
+      return controller.signal.aborted || interrupt?.hasArrived() === true;
     },
   };
 }

@@ -141,3 +141,9 @@ test('gossip on a timer is no storm, however frequent', async () => {
   const gossip = broadcast('setInterval(sync, 2, peer)', '');
   expect(await capcheck(gossip, `${BROADCAST} --time-limit 3 --recovery 1`)).toMatchObject({ code: 0 });
 });
+
+test('a command that never waits for Ctrl-C starts no thread to watch for it', async () => {
+  const NODE_OPTIONS = `--import=data:text/javascript,process.on('worker',()=>process._rawDebug('thread'))`;
+  const { code, err } = await runBuiltCli(['--version'], { cwd: writeProject({}), env: { NODE_OPTIONS } });
+  expect([code, err]).toEqual([0, '']);
+});
