@@ -8,6 +8,7 @@ import { type Few, withMember } from '../core/few.ts';
 import { Findings } from '../core/findings.ts';
 import type { Guarantee } from '../core/guarantee.ts';
 import { checkedOnline, ifViolated, type IncrementalCheck } from '../core/online/incremental-check.ts';
+import { endOf, startOf } from '../core/operations/precedence.ts';
 import { resultOf } from '../core/operations/values.ts';
 import type { Verdict } from '../core/verdict.ts';
 import { access, ACCESSOR, type Accessor, NAMES } from './options.ts';
@@ -32,7 +33,8 @@ export interface IdempotencyOptions {
 /**
  * Guarantees that idempotency keys work from the client's point of view. All successes with the same key have the same
  * parameters and reply, a reply matches its request in the fields that they share, and a request that got a final error
- * never succeeds. Vacuous unless some key was answered twice. Takes O(attempts) time.
+ * never succeeds. Vacuous unless some key succeeded twice, or refused a different request after its success. Takes
+ * O(attempts) time.
  *
  * @example
  * ```ts
@@ -117,10 +119,13 @@ function compareAttempts(keys: readonly Few<Invocation>[], options: IdempotencyO
     for (const other of others) compareSuccesses(first, other, findings);
     const failures = attempts.filter(({ outcome }) => outcome === 'fail');
     const accepted = failures.length === 0 ? undefined : Map.groupBy(successes, parametersOf);
+    const usedSince = successes.reduce((earliest, success) => Math.min(earliest, endOf(success)), Infinity);
     for (const failure of failures) {
+      const isFinal = isErrorAmong(failure.completion?.error, finalErrors);
       const success = accepted?.get(parametersOf(failure))?.[0];
-      if (success === undefined) exercised.mismatchesRefused++;
-      else if (isErrorAmong(failure.completion?.error, finalErrors))
+      // Only a used key can be the reason for a refusal. A final error has a reason of its own.
+      if (success === undefined && !isFinal && startOf(failure) > usedSince) exercised.mismatchesRefused++;
+      if (success !== undefined && isFinal)
         findings.add('refused-and-accepted', () => {
           return sentence`${failure} ${cite.outcome(failure)}, but ${success}, the same request, succeeded.`;
         });

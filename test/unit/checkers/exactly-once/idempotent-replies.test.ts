@@ -21,6 +21,28 @@ test('the same answer again, and a refusal for another amount', () => {
   expect(verdict.exercised).toEqual({ repeatedKeys: 1, repliesCompared: 1, mismatchesRefused: 1 });
 });
 
+test.each([
+  [
+    'before the success',
+    new Recording()
+      .invoke(2, 'charge', order('a', 7))
+      .complete(2, 'fail')
+      .perform(0, 'charge', order('a'), answer('a')),
+  ],
+  [
+    'concurrent with the success',
+    new Recording()
+      .invoke(2, 'charge', order('a', 7))
+      .perform(0, 'charge', order('a'), answer('a'))
+      .complete(2, 'fail'),
+  ],
+])('a failure %s is no refused mismatch', (_, recording) => {
+  expect(checkIdempotentReplies(recording.history())).toMatchObject({
+    verdict: 'vacuous',
+    exercised: { mismatchesRefused: 0 },
+  });
+});
+
 test('another answer under the same key', () => {
   const recording = charged().perform(1, 'charge', order('a'), answer('a', 100, 'ch_2'));
   expect(summaryOf(checkIdempotentReplies(recording.history()))).toBe('violated differing-replies');
