@@ -192,6 +192,7 @@ export class EffectComparison {
     const completed: Latest = new Map();
     const unrequested = new Map<number, Sighting>();
     const copies = new Map<number, { readonly id: unknown; readonly sightings: Sighting[] }>();
+    const altered: Alteration[] = [];
     let open: { readonly end: number; readonly latest: Latest }[] = [];
     const closeBefore = (index: number): void => {
       for (const { end, latest } of open) if (end < index) latest.forEach((seen) => keepLatest(completed, seen));
@@ -226,7 +227,7 @@ export class EffectComparison {
         }
         if (request === undefined) return this.#add('phantom', () => text.phantom(id, sighting, undefined));
         const seen = { request, sighting };
-        if (!this.#checkEffect(seen, i, text) || latest === undefined) return;
+        if (!this.#checkEffect(seen, i, text, altered) || latest === undefined) return;
         if (first === undefined) this.#checkOrder(seen, [latest, completed], text);
         keepLatest(latest, seen);
       });
@@ -234,6 +235,9 @@ export class EffectComparison {
     closeBefore(Infinity);
     for (const [identity, copy] of copies)
       this.#add('duplicate', () => text.duplicate(copy.id, copy.sightings, this.#byId[identity]));
+    // A duplicate comes first, since it may explain the other content. Its copies need not agree with each other.
+    for (const { describe, changed } of altered)
+      if (changed === undefined || !copies.has(this.#ids.idOf(changed.id))) this.#add('altered', describe);
     return completed;
   }
 
@@ -241,7 +245,7 @@ export class EffectComparison {
    * Checks that one of the request's attempts could have caused the effect at `position` in the sighting. Returns
    * whether the effect appeared in the right scope.
    */
-  #checkEffect(seen: Seen, position: number, text: EffectSentences): boolean {
+  #checkEffect(seen: Seen, position: number, text: EffectSentences, altered: Alteration[]): boolean {
     const { request, sighting } = seen;
     const { first, possibleSince, isRetried } = request;
     const end = endOf(sighting.by);
@@ -269,10 +273,10 @@ export class EffectComparison {
       (!isInScope || belongsIn(attempt, scope)) && (contents === undefined || this.#matches(attempt.content, content));
     if (possibleSince === undefined) return isInScope;
     if (contents !== undefined && !isExplained(matches))
-      this.#add('altered', () => text.altered(seen, content, matches));
+      altered.push({ describe: () => text.altered(seen, content, matches) });
     else if (isInScope && isRetried) {
       this.#checkRefusals(seen, matches, text);
-      if (!text.isAboutDeliveries) this.#checkSameListing(seen, content, text);
+      if (!text.isAboutDeliveries) this.#checkSameListing(seen, content, text, altered);
     }
     return isInScope;
   }
@@ -297,14 +301,14 @@ export class EffectComparison {
   /**
    * Checks that all reads agree on which attempt of a retried request took effect. Skipped if duplicates are allowed.
    */
-  #checkSameListing(seen: Seen, content: unknown, text: EffectSentences): void {
+  #checkSameListing(seen: Seen, content: unknown, text: EffectSentences, altered: Alteration[]): void {
     const { listedBy, listedContent } = seen.request;
     const attempts = this.#distinctAttempts(seen.request);
     if (this.#effects.kinds.duplicate === undefined) return;
     if (!attempts.some((one) => belongsIn(one, seen.sighting.scope) && belongsIn(one, listedBy!.scope)))
       this.#add('duplicate', () => text.moved(seen, listedBy!));
     else if (!this.#matches(listedContent ?? content, content ?? listedContent))
-      this.#add('altered', () => text.changed(seen, content));
+      altered.push({ describe: () => text.changed(seen, content), changed: seen.request });
   }
 
   /**
@@ -346,6 +350,12 @@ export class EffectComparison {
     const kind = this.#effects.kinds[anomaly];
     if (kind !== undefined) this.#findings.add(kind, describe);
   }
+}
+
+interface Alteration {
+  readonly describe: () => Sentence;
+  /** Set if the content fits the request, but differs from an earlier listing. */
+  readonly changed?: LogicalRequest;
 }
 
 /** Whether a request was retried in another scope but never acknowledged, so that the scope of its effect is unknown. */

@@ -335,3 +335,19 @@ test('an altered payment is shown by its terms, without its key and account', ()
     { amount: 5 },
   ]);
 });
+
+test.each([
+  ['both succeed', [charge(), charge({ amount: 6 })], ['duplicate']],
+  ['the first was listed before', [charge(), list({}), charge({ amount: 6 })], ['duplicate']],
+  ['the first timed out', [timedOut(), charge({ amount: 6 })], ['duplicate', 'altered']],
+])('a key that is charged with two amounts is a duplicate: %s', (_, calls, kinds) => {
+  const [verdict] = verdictsOn(payments(), [...calls, list({ amount: 6 }, {})].join('; '));
+  expect(verdict).toMatchObject({ anomalies: kinds.map((kind) => ({ kind })) });
+});
+
+test.each([
+  ['before', [charge({ amount: 9 }, DECLINE), charge()]],
+  ['after', [charge(), charge({ amount: 9 }, DECLINE)]],
+])('a decline of another amount %s the success does not test idempotent-replies', (_, calls) => {
+  expect(verdictsOn(payments(), calls.join('; '))[1]).toMatchObject({ verdict: 'vacuous' });
+});
