@@ -21,9 +21,11 @@ const STOPPED_NOTE =
  * @param formatTable if given, the details of progress are included
  */
 export function formatResult(result: FileResult, headline?: Headline, formatTable?: typeof FormatTable): string {
+  const reasons = result.guarantees.flatMap(({ verdict }) => (verdict.verdict === 'unknown' ? verdict.reason : []));
+  const unsaid = (result.assumed ?? []).filter(({ text }) => !reasons.some((reason) => reason.includes(text)));
   return [
     formatFindings(result.file, result.guarantees, headline),
-    ...(result.assumed ?? []).map(({ text }) => `  assumed: ${text}\n`),
+    ...unsaid.map(({ text }) => `  assumed: ${text}\n`),
     formatUntested(result),
     result.stopped?.reason === 'violation' ? STOPPED_NOTE : '',
     formatProgress(result.progress, formatTable),

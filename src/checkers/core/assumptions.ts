@@ -63,6 +63,6 @@ function doubted(verdict: Verdict, { text, advice, otherwise }: Guessed<VerdictK
   }
   const [suspected] = verdict.anomalies;
   const stop = suspected.message.endsWith('.') ? '' : '.';
-  const reason = `${suspected.message}${stop} That is a violation only if ${text}. ${advice}`;
+  const reason = `it is violated only if ${text}. Under that guess: ${suspected.message}${stop} ${advice}`;
   return { verdict: 'unknown', exercised, reason, suspected };
 }

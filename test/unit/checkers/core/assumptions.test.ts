@@ -39,7 +39,7 @@ test.each([
 test('the reason has the line that decides the verdict', () => {
   expect(withAssumptions(VERDICTS.violated, [guess('holds')])).toHaveProperty(
     'reason',
-    '1 is missing. That is a violation only if the read is final. Mark it',
+    'it is violated only if the read is final. Under that guess: 1 is missing. Mark it',
   );
   expect(withAssumptions(VERDICTS.holds, [UNREAD])).toHaveProperty('reason', 'no read followed 1. Read it');
 });
