@@ -12,7 +12,7 @@ export interface Fix {
     readonly map?: Readonly<Record<string, string>>;
     readonly rename?: Readonly<Record<string, string>>;
     readonly ignoreField?: readonly string[];
-  } & Partial<Readonly<Record<'encoding' | 'dateOrder' | 'timeUnit' | 'rows', string>>> &
+  } & Partial<Readonly<Record<'encoding' | 'dateOrder' | 'emptyReply' | 'timeUnit' | 'rows', string>>> &
     Partial<Readonly<Record<'sort' | 'fileOrder' | 'skipMessages', true>>>;
   /** A clause that fits after "if", for flags that only the user can confirm. */
   readonly condition?: string;

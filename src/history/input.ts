@@ -286,9 +286,13 @@ export async function readInput(
 ): Promise<{ readonly hasRealTime: boolean }> {
   const { format, lines, chunks, intake } = input;
   const remarks: number[] = [];
-  const options = { ...input.conversion, onRemark: (line: number) => void remarks.push(line) };
-  const accept = locating((record, line) => take(intake.accept(record), line, records.hasRealTime));
   const sample = new RecordSample();
+  const options = {
+    ...input.conversion,
+    onRemark: (line: number) => void remarks.push(line),
+    onEmptyReply: () => void (sample.hasEmptyReply = true),
+  };
+  const accept = locating((record, line) => take(intake.accept(record), line, records.hasRealTime));
   const records: ForeignRecords = new ForeignRecords(
     accept,
     options,

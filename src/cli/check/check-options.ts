@@ -129,6 +129,9 @@ export function parseReadOptions(given: CheckOptions): ReadOptions {
     ...(timeUnit !== undefined && { timeUnit: parseName('time unit', timeUnit, TIME_UNITS) }),
     ...(dateOrder !== undefined && { dateOrder: parseName('order of dates', dateOrder, DATE_ORDERS) }),
     ...(given.rows !== undefined && { rows: parseName('kind of rows', given.rows, PAYMENT_ROWS) }),
+    ...(given.emptyReply !== undefined && {
+      emptyReply: parseName('meaning of an empty reply', given.emptyReply, ['text', 'null', 'either'] as const),
+    }),
     ...(given.skipMessages === true && { skipMessages: true }),
     ...(encoding !== undefined && { encoding }),
     ...(ignoreField && { ignoreFields: splitNames(ignoreField) }),

@@ -195,6 +195,10 @@ export const CHECK_OPTIONS = {
     '--date-order <order>',
     'dmy or mdy, for dates such as 03/05/2024 (default: the only order that fits)',
   ),
+  emptyReply: text(
+    '--empty-reply <meaning>',
+    'what a read that returns "" means in a table: text, null, or either, which counts both as one value',
+  ),
   timeUnit: text(
     '--time-unit <unit>',
     `unit of numeric timestamps: ${TIME_UNITS.join(', ')}, where d is for the serial dates of spreadsheets (default: guessed from the first timestamps)`,

@@ -40,6 +40,8 @@ export function locating(sink: RecordSink): RecordSink {
 export interface TableOptions extends FileMapping {
   /** Called for each line that is skipped, such as a comment. */
   readonly onRemark?: (line: number) => void;
+  /** Called for each read whose `""` is taken for a text, although it may be null. */
+  readonly onEmptyReply?: () => void;
 }
 
 /**

@@ -36,6 +36,8 @@ export interface FileMapping {
   readonly rows?: PaymentRows;
   /** Declares that the records which are skipped as messages are no operations, whatever they look like. */
   readonly skipMessages?: boolean;
+  /** What a read's `""` is in a table. With `either`, the empty text and null count as one value, in writes too. */
+  readonly emptyReply?: 'text' | 'null' | 'either';
 }
 
 /** The fields that say in a word or a code how a call ended. */

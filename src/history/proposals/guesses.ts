@@ -27,6 +27,8 @@ export class RecordSample {
   /** Whether there are writes, and whether any has a value. */
   writes: 'none' | 'empty' | 'filled' = 'none';
   hasLists = false;
+  /** Whether a read returned a `""` that may be a text or null. */
+  hasEmptyReply = false;
   readonly #cells = new Map<string, Set<unknown>>();
 
   /** @param renamed the same record under the mapping */
@@ -75,7 +77,7 @@ export function guessAmong(text: string, choice: MappingChoice): ReaderGuess {
       const items = isPairs ? Object.entries(given).map((pair) => pair.join('=')) : [given].flat();
       return quotedFlag(flagOf(name), items.join());
     });
-    return `If ${condition}, add ${typed.join(' ')}`;
+    return `${condition === text ? 'To confirm the guess' : `If ${condition}`}, add ${typed.join(' ')}`;
   });
   return assume.guessed(text, sentences.join('. '), choice);
 }
@@ -91,6 +93,7 @@ export function guessesAbout(
     return [guessAmong('each row is a request', kindsOfRows(sample.records))];
   const guesses = [...guessColumns(sample, given, isExport), ...guessWords(reader.outcomes.unsure)];
   if (sample.suspect !== undefined && given.skipMessages !== true) guesses.push(guessSkipped(sample.suspect));
+  if (sample.hasEmptyReply) guesses.push(EMPTY_REPLY);
   if (reader.stamp !== undefined) guesses.push(guessStamp(reader.stamp, sample, given));
   // In Jepsen's histories, null is a counter that does not exist yet. An export may just lack the result.
   const isCounter = !sample.hasLists && ['add', 'increment', 'decrement'].some((f) => sample.fs.has(f));
@@ -173,6 +176,15 @@ function guessStamp(name: string, { records }: RecordSample, given: FileMapping)
   const readings = isStampedAtStart(records, given) ? [start, end] : [end, start];
   return guessAmong(`the field ${show(name)} gives the end of each call`, { readings });
 }
+
+/** Some reads may mean the text and others null. Only the last reading allows for that. */
+const EMPTY_REPLY: ReaderGuess = guessAmong(`a read's "" is the empty text`, {
+  readings: [
+    { flags: { emptyReply: 'text' }, condition: `a read's "" is the empty text` },
+    { flags: { emptyReply: 'null' }, condition: `a read's "" is null` },
+    { flags: { emptyReply: 'either' }, condition: 'the empty text and null count as one value' },
+  ],
+});
 
 export const SORTED: Fix = { flags: { sort: true }, condition: 'all times are from one clock' };
 

@@ -65,7 +65,12 @@ function prepare(
   return new RowSplitter(header, dialect, (cells, line) => {
     const kind = kindOfRow(cells, names, fields);
     if (kind === 'remark') options.onRemark?.(line);
-    if (kind === 'record') sink(recordOf(cells, columns), line);
+    if (kind !== 'record') return;
+    if (survey.isEmptyReply(cells)) {
+      if (options.emptyReply === 'null') cells[survey.reply] = null;
+      if (options.emptyReply === undefined && survey.isEmptyAmbiguous) options.onEmptyReply?.();
+    }
+    sink(recordOf(cells, columns), line);
   });
 }
 

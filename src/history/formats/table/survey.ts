@@ -1,5 +1,6 @@
 // A cell has no type, so a first pass over all rows gives one to each column.
 import { DateOrders } from '../../dates.ts';
+import { READS } from '../../mapping/mapping.ts';
 import type { TableOptions } from '../format.ts';
 import { BOOLEAN, type ColumnType, DECIMAL_COMMA, GROUPED, JSON_OBJECT, LIKE_JSON } from './cells.ts';
 import { countIn, fromPython, NUMBER, PRICE, TIME_FIELDS } from './cells.ts';
@@ -57,12 +58,15 @@ export class TableSurvey {
   /** The positions of the columns `f` and, if an operation has two rows, `type`. */
   readonly #f: number;
   readonly #type: number;
+  /** The position of the column with the results of reads. */
+  readonly reply: number;
   #hasAppends = false;
   #hasGets = false;
   /** What the JSON cells have under each name. */
   readonly #inJson = { numbers: new Set<string>(), digits: new Set<string>(), letters: new Set<string>() };
   /** A writer that quotes every cell has no other way to write null than `""`. */
-  #tellsEmptyFromNull = false;
+  #hasBareNull = false;
+  #sendsEmptyText = false;
 
   constructor(names: readonly string[], fields: readonly string[], options: TableOptions) {
     this.#columns = fields.map((field, i) => {
@@ -82,6 +86,7 @@ export class TableSurvey {
     this.#options = options;
     this.#f = fields.indexOf('f');
     this.#type = fields.includes('call') ? -1 : fields.indexOf('type');
+    this.reply = fields.indexOf(fields.includes('result') ? 'result' : 'value');
   }
 
   add(cells: readonly TableCell[]): void {
@@ -93,16 +98,27 @@ export class TableSurvey {
     for (let i = 0; i < this.#columns.length; i++) {
       const column = this.#columns[i]!;
       const cell = cells[i] ?? null;
-      if (cell === null) this.#tellsEmptyFromNull ||= column.name !== '';
+      if (cell === null) this.#hasBareNull ||= column.name !== '';
       else if (column.isTime) this.#dates.add(cell);
       else if (cell === '')
-        this.#tellsEmptyFromNull ||= column.field === 'value' && isSent && (f === 'write' || f === 'put');
+        this.#sendsEmptyText ||= column.field === 'value' && isSent && (f === 'write' || f === 'put');
       else if (column.isTyped) {
         const kind = this.#kindOf(cell, column);
         column.kinds |= kind;
         if (!column.hasValues || (isSent && column.field === 'value')) column.sent |= kind;
       }
     }
+  }
+
+  /** Whether `""` stands for the empty text, and may stand for null too. */
+  get isEmptyAmbiguous(): boolean {
+    return this.#sendsEmptyText && !this.#hasBareNull;
+  }
+
+  /** Whether a row is a read that returned `""`. */
+  isEmptyReply(cells: readonly TableCell[]): boolean {
+    if (cells[this.reply] !== '' || this.#wordAt(cells, this.#type) === 'invoke') return false;
+    return READS.test(this.#wordAt(cells, this.#f));
   }
 
   /**
@@ -128,12 +144,13 @@ export class TableSurvey {
     const hasLetters = isInJson(letters) || (hasWords && sent('letter'));
     const [sign, otherSign] = new Set(columns.flatMap(({ signs }) => [...signs]));
     const isData = !NEVER_TEXT.test(field);
+    const { emptyReply } = this.#options;
     return {
       isText: isData && isLikeText && !isInJson(numbers) && !isAllJson,
       hasShortBooleans: !hasLetters && has('letter') && field !== 'key',
       hasArrays: !has('object'),
       requiresJson: group === 'value' && !hasWords,
-      hasEmptyText: isData && this.#tellsEmptyFromNull,
+      hasEmptyText: isData && (emptyReply ? emptyReply !== 'either' : this.#hasBareNull || this.#sendsEmptyText),
       sign: otherSign === undefined && !hasWords && !sent('number') ? sign : undefined,
       dateOrder: isTime ? (this.#options.dateOrder ?? this.#dates.order(isWhole)) : undefined,
     };

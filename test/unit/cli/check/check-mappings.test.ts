@@ -133,3 +133,32 @@ test.each([
   const content = `idempotencyKey,amount,status,charge_id\nk,5,201,ch_1\nm,5,402,\n${key},5,200,${id}\n`;
   expect(await check(content, '-w payments --rows requests --map charge_id=id')).toMatchObject({ code });
 });
+
+describe('a table that quotes every value, and writes ""', () => {
+  const table = (...calls: readonly string[]): string =>
+    `call,return,process,f,value\n${calls.map((call, i) => `${2 * i},${2 * i + 1},0,${call}\n`).join('')}`;
+  const FIRST_IS_EMPTY = ['read,""', 'write,"a"', 'read,"a"', 'write,""'];
+
+  test.each([
+    [FIRST_IS_EMPTY, '', 2, `if a read's "" is null, try: `],
+    [FIRST_IS_EMPTY, '--empty-reply text', 1, 'future-read'],
+    [FIRST_IS_EMPTY, '--empty-reply null', 0, 'holds'],
+    [FIRST_IS_EMPTY, '--empty-reply nil', 254, 'either'],
+    [[...FIRST_IS_EMPTY, 'read,""'], '', 2, '--empty-reply either'],
+    [[...FIRST_IS_EMPTY, 'read,""'], '--empty-reply either', 0, 'holds'],
+    // The read may have lost both writes.
+    [['write,"a"', 'write,""', 'read,""'], '', 2, '--empty-reply text'],
+    [['write,""', 'write,"a"', 'read,""'], '', 1, 'stale-read'],
+    [['write,""', 'write,"a"', 'read,"a"'], '', 0, 'holds'],
+    [['read,', 'write,"a"', 'write,""', 'read,""'], '', 0, 'holds'],
+  ])('%j %s', async (calls, flags, code, text) => {
+    expect(await check(table(...calls), `${REGISTER} ${flags}`.trim())).toEqual(result(code, text));
+  });
+});
+
+test('an unknown verdict states its guess once, and once more beside the command that confirms it', async () => {
+  const table = 'call,return,process,f,value,outcome\n0,1,0,write,1,ok\n2,3,0,write,2,FAILED\n4,5,0,read,2,ok\n';
+  const { text } = await check(table, REGISTER);
+  expect(text.match(/FAILED may have taken effect/g)).toHaveLength(2);
+  expect(text).toContain('To confirm the guess, add --rename FAILED=info. If a call that ended with FAILED had no');
+});
