@@ -111,7 +111,7 @@ export class Keys extends Component<{ tx: Transaction; now: number; config: Conf
    */
   *open(argument: ClaimArgument): Task<Claim> {
     const { key, order, request, attempt } = argument;
-    this.tx.annotate(() => `claims ${key}`);
+    this.tx.annotate(() => `claims ${key}, not yet committed`);
     const payment: Payment = { id: `${ID_PREFIXES[order.type]}_${attempt}`, order, createdAt: this.now };
     const error = yield* new Payments(this.tx).open(payment);
     const token = { token: payment.id, issuedAt: this.now };

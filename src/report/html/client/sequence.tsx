@@ -60,7 +60,8 @@ export function startSequence(sequence: StepSequence): void {
   if (host.scrollWidth > host.clientWidth) draw();
 
   const widen = (isWide: boolean): void => {
-    const anchor = rows[selected]?.steps[0] ?? rows[0]?.steps[0];
+    const anchor = (rows[selected] ?? rows.find(({ steps }) => steps[0].link?.href.startsWith('#near')) ?? rows[0])
+      ?.steps[0];
     const wasSelected = selected >= 0;
     select(-1);
     rows = diagramRows(sequence, isWide);
@@ -69,7 +70,10 @@ export function startSequence(sequence: StepSequence): void {
     draw();
     const index = rows.findIndex(({ steps }) => steps.includes(anchor!));
     if (wasSelected) select(index);
-    else host.querySelectorAll('.row')[index]?.scrollIntoView({ block: 'nearest' });
+    else if (isWide && index >= 0) {
+      const { top } = host.querySelectorAll('.row')[index]!.getBoundingClientRect();
+      host.scrollTop += top - host.firstElementChild!.getBoundingClientRect().bottom;
+    }
   };
   const kept = sequence.steps.filter(({ type }) => type === 'message').length;
   render(

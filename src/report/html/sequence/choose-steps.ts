@@ -59,6 +59,7 @@ export function chooseSteps(
     clients,
     where: way.where,
     route: way.route,
+    voters: votersOfRefusal(view),
     outages: outagesOf(view),
     cuts: cutsUntil(view, faults, endNanos),
     names: violationNames(view),
@@ -155,8 +156,20 @@ function cutsUntil(view: CaseView, shown: readonly FaultInterval[], endNanos: nu
     const isShown = shown.some((fault) => fault.fromNanos === fromNanos && hasEffect(fault, 'cut', 'cut-servers'));
     const bySender = [...Map.groupBy(links, ([from]) => from)];
     const blocked = Object.fromEntries(bySender.map(([from, own]) => [from, own.map(([, to]) => to)]));
-    return { isShown, fromNanos, toNanos, blocked };
+    const members = new Set(links.flat());
+    const bridge = view.topology?.servers.find(({ name }) => !members.has(name))?.name;
+    return { isShown, fromNanos, toNanos, blocked, bridge };
   });
+}
+
+/** Undefined unless the page is about a refusal, and its client depends on a single quorum. */
+function votersOfRefusal(view: CaseView): readonly string[] | undefined {
+  const { witness, topology, wording } = view;
+  if (witness?.guarantee !== REFUSAL_PRICE.name || topology === undefined) return undefined;
+  const name = wording.client(mainOperations(view).at(-1)!.invoke.process);
+  const needed = topology.clients.find((client) => client.name === name)?.quorum;
+  const voters = topology.servers.filter(({ votes, quorum }) => votes && (needed === undefined || quorum === needed));
+  return new Set(voters.map(({ quorum }) => quorum)).size === 1 ? voters.map((voter) => voter.name) : undefined;
 }
 
 /** The headers that tell a request from the chosen ones of its kind. A page embeds no others. */

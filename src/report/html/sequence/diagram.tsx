@@ -66,7 +66,7 @@ export function Diagram({
         height={namesTop + SIZE.head + (frame.nameLines - 1) * SIZE.line}
         aria-hidden="true"
       >
-        <SideNames sides={sides} columns={frame} />
+        <SideNames sides={sides} voters={sequence.voters} columns={frame} />
         {nodes.map((node, i) => (
           <text key={node} x={frame.xOf(node)} y={namesTop + SIZE.line * (1 + (i % frame.nameLines))}>
             {sequence.leaders.includes(node) ? `${node} ★` : node}

@@ -17,6 +17,9 @@ const MAX_LISTED = 3;
 const MAX_VALUE_LENGTH = 28;
 /** Fields whose value says what a record is. */
 const TAG = /^(?:kind|type|op|f|status|state|error)$/;
+/** Fields that say why a request failed, which is worth more room. */
+const REASON = /^(?:why|reason|error|refused)$/;
+const MAX_REASON_LENGTH = 70;
 /** Fields that say which leader a message belongs to. */
 const ERA = /^(?:term|ballot|round|epoch|view)$/;
 /** Fields that hold the data of a store, as opposed to that of its protocol. */
@@ -138,7 +141,10 @@ function valuesIn(value: unknown, field: string, depth: number, context: Context
     return [{ text: `${name.replace(/ micros$/, '')} ${stamp}`.trim(), score: isName ? 3 : 0.05, isStamp }];
   }
   if (isClockReading(value) && !isName) return [{ text: `${name} ${shortNumber(whole)}`.trim(), score: 0.05 }];
-  const text = typeof value === 'number' ? shortNumber(whole) : clipped(whole, MAX_VALUE_LENGTH);
+  const text =
+    typeof value === 'number'
+      ? shortNumber(whole)
+      : clipped(whole, REASON.test(field) ? MAX_REASON_LENGTH : MAX_VALUE_LENGTH);
   if (TAG.test(field) && typeof value === 'string') return [{ text, score, isTag: true }];
   if (isName && Number.isNaN(Number(value))) return [{ text, score: score + 2 }];
   const isValue = isName && (Number(value) >= 10 || DATA.test(field));

@@ -6,7 +6,7 @@ export interface Wall {
   readonly cut: PartitionCut;
   readonly left: string;
   readonly right: string;
-  /** Set if messages still pass in one direction. */
+  /** Set if all messages across it still pass in one direction. */
   readonly passes: 'left' | 'right' | undefined;
   /** Whether some other links across it work, as in a ring. */
   readonly isPartial: boolean;
@@ -30,7 +30,9 @@ export interface Lanes {
 }
 
 /** Orders the lifelines by the sides of the partition that matters most to these steps, or else by their roles. */
-export function arrangeLanes({ cuts, clients, route = [] }: StepSequence, steps: readonly RunStep[]): Lanes {
+export function arrangeLanes({ cuts, clients, route = [] }: StepSequence, drawnSteps: readonly RunStep[]): Lanes {
+  // The chosen steps come first, so that they keep their order when the diagram is widened.
+  const steps = drawnSteps.toSorted((a, b) => Number(b.role === 'chosen') - Number(a.role === 'chosen'));
   const nodes = alongRoute(byRole(steps, clients), route, steps, clients);
   const lossesAt = (cut: PartitionCut): number => steps.filter((step) => isStoppedBy(cut, step)).length;
   const drawn = cuts.filter((cut) => (cut.isShown || lossesAt(cut) > 0) && nodes.some((node) => touches(cut, node)));
@@ -38,7 +40,7 @@ export function arrangeLanes({ cuts, clients, route = [] }: StepSequence, steps:
   const main = drawn.toSorted((a, b) => Number(a.isShown) - Number(b.isShown) || lossesAt(a) - lossesAt(b)).at(-1);
   if (main === undefined) return { nodes, walls: [], sides: [] };
   const sides = sidesOf(main, withFarSide(main, nodes, clients), steps, clients);
-  const ordered = inOrder(sides, nodes, steps, clients);
+  const ordered = inOrder(sides, withBridge(main, nodes, clients), steps, clients);
   const walls = drawn.flatMap((cut) => wallsOf(cut, ordered));
   const isClean = walls.every(({ cut, isPartial }) => cut !== main || !isPartial);
   return { nodes: ordered, walls, sides: isClean ? sides : [] };
@@ -100,6 +102,12 @@ function withFarSide(cut: PartitionCut, nodes: readonly string[], clients: reado
   return [...nodes, beyond.find((other) => !clients.includes(other)) ?? beyond[0]!];
 }
 
+/** A wall would overstate a cut that some server bridges, so one such server always has a lifeline. */
+function withBridge(cut: PartitionCut, nodes: readonly string[], clients: readonly string[]): readonly string[] {
+  const isDrawn = nodes.some((node) => !clients.includes(node) && !touches(cut, node));
+  return cut.bridge === undefined || isDrawn ? nodes : [...nodes, cut.bridge];
+}
+
 /** Nodes are on one side if they have lost the same links. The side of the first step comes first. */
 function sidesOf(
   cut: PartitionCut,
@@ -158,7 +166,7 @@ function wallsOf(cut: PartitionCut, nodes: readonly string[]): readonly Wall[] {
     const isAlike = (a: string, b: string): boolean =>
       blocks(cut, a, b) === stopsRight && blocks(cut, b, a) === stopsLeft;
     const isPartial = divided.slice(0, i + 1).some((a) => divided.slice(i + 1).some((b) => !isAlike(a, b)));
-    const passes = stopsLeft === stopsRight ? undefined : stopsLeft ? 'right' : 'left';
+    const passes = isPartial || stopsLeft === stopsRight ? undefined : stopsLeft ? 'right' : 'left';
     return { cut, left, right, passes, isPartial, isWide: nodes.indexOf(right) > nodes.indexOf(left) + 1 };
   });
 }

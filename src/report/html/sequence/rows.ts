@@ -65,6 +65,8 @@ function add(rows: DiagramRow[], row: DiagramRow): void {
     const isInTheWay = earlier.steps.some(
       (other) =>
         other.type === 'fault' ||
+        // It matters whether a replica has a value before or after the client is answered.
+        other.type === 'completion' ||
         (nodesIn(other).includes(step.node) && !(step.type === 'write' && other.nanos === step.nanos)) ||
         (other.nanos <= (step.sentNanos ?? -1) && nodesIn(other).includes(step.from!)),
     );

@@ -60,6 +60,8 @@ export interface PartitionCut {
   readonly toNanos: number;
   /** For each node, those that its messages don't reach. */
   readonly blocked: Readonly<Record<string, readonly string[]>>;
+  /** A server that has lost no link, and so reaches all sides. */
+  readonly bridge?: string | undefined;
 }
 
 /** A time during which a server does not run, or is cut off from most others. */
@@ -83,6 +85,8 @@ export interface StepSequence {
   readonly leaders: readonly string[];
   readonly outages: readonly Downtime[];
   readonly cuts: readonly PartitionCut[];
+  /** For the price of CP: the servers of which its client needs a quorum. */
+  readonly voters?: readonly string[] | undefined;
   /** The servers through which a missing value should have passed, in that order. */
   readonly route?: readonly string[] | undefined;
   /** The keys, ids and values of the violation. Labels prefer them. */

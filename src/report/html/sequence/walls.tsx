@@ -2,7 +2,7 @@
 import type { VNode } from 'preact';
 import { countOf } from '../../../history/text/plain-text.ts';
 import { isStoppedBy, type PartitionSide, type Wall } from './lanes.ts';
-import type { RunStep } from './step.ts';
+import type { RunStep, StepSequence } from './step.ts';
 
 /** In pixels. */
 const SIZE = { thickness: 8, arrowEvery: 36, character: 6.2 };
@@ -55,22 +55,24 @@ export function WallView({ wall, columns, top, bottom }: WallProps): VNode | nul
   );
 }
 
-/** A bracket above each side, with its servers or, if they don't fit, their number. */
-export function SideNames({
-  sides,
-  columns,
-}: {
+interface SidesProps {
   readonly sides: readonly PartitionSide[];
+  readonly voters: StepSequence['voters'];
   readonly columns: LifelinePlaces;
-}): VNode {
+}
+
+/** A bracket above each side, with its voters or servers or, if their names don't fit, their number. */
+export function SideNames({ sides, voters, columns }: SidesProps): VNode {
   const overhang = Math.min(48, columns.spacing / 2 - 4);
   return (
     <>
       {sides.map(({ lanes, servers }) => {
         const [left, right] = [columns.xOf(lanes[0]!) - overhang, columns.xOf(lanes.at(-1)!) + overhang];
-        const count = servers.length === 0 ? 'clients' : countOf(servers.length, 'server');
+        const counted = voters === undefined ? servers : servers.filter((server) => voters.includes(server));
+        const ofServers = servers.length === 0 ? 'clients' : countOf(servers.length, 'server');
+        const count = voters === undefined ? ofServers : `${counted.length} of ${countOf(voters.length, 'voter')}`;
         const room = right - left + (columns.spacing - 2 * overhang) / 2;
-        const names = [`${count}: ${servers.join(', ')}`.replace(/: $/, ''), count];
+        const names = [`${count}: ${counted.join(', ')}`.replace(/: $/, ''), count];
         return (
           <g key={lanes[0]} class="side">
             <path d={`M${left} ${SIDES_HEIGHT + 2}v-5H${right}v5`} />
@@ -90,7 +92,7 @@ export function wallRemarks(walls: readonly Wall[], steps: readonly RunStep[]): 
     [walls.length > 0, 'wall: partition'],
     [walls.some(({ cut }) => steps.some((step) => isStoppedBy(cut, step))), '○ where a lost message was going'],
     [walls.some(({ passes }) => passes !== undefined), 'its arrows: the direction that still works'],
-    [walls.some(({ isPartial }) => isPartial), 'broken wall: some links across it work'],
+    [walls.some(({ isPartial }) => isPartial), 'broken wall: only some links across it are cut'],
     [walls.some(({ isWide }) => isWide), 'nodes inside a wall reach both sides'],
   ] as const;
   return remarks.flatMap(([applies, remark]) => (applies ? remark : []));

@@ -52,6 +52,10 @@ test.each([
   expect(layoutOf(sequenceOf(messages, ...(links.length === 0 ? [] : [cutOf(links)])))).toBe(layout);
 });
 
+test('a bridge has a lifeline even if no step touches it', () => {
+  expect(layoutOf(sequenceOf('n1xn3', cutOf(split('n1', 'n3'), { bridge: 'n2' })))).toBe('n1 | n2 n3');
+});
+
 test('where the sides change, the order is that of the partition that the failure needs', () => {
   const needed = cutOf(split('n2', 'n1 n3'), { toNanos: 1 });
   const other = cutOf(split('n1', 'n2 n3'), { fromNanos: 2, isShown: false });
@@ -87,11 +91,11 @@ test('under any cut, a wall says only what is true', () => {
     for (const { left, right, passes, isPartial } of walls) {
       const [from, to] = [nodes.indexOf(left), nodes.indexOf(right)];
       expect(nodes.slice(from + 1, to).every(isFree)).toBe(true);
-      const sides = isPartial ? [[left], [right]] : [nodes.slice(0, from + 1), nodes.slice(to)];
-      for (const [a, b] of across(
-        ...(sides.map((side) => side.filter((one) => !isFree(one)).join(' ')) as [string, string]),
-      ))
-        expect([isCut(a, b), isCut(b, a)]).toEqual([passes !== 'right', passes !== 'left']);
+      expect(isCut(left, right) || isCut(right, left)).toBe(true);
+      const [near, far] = [nodes.slice(0, from + 1), nodes.slice(to)].map((side) => side.filter((a) => !isFree(a)));
+      const pairs = isPartial ? [] : across(near!.join(' '), far!.join(' '));
+      for (const [a, b] of pairs) expect([isCut(a, b), isCut(b, a)]).toEqual([passes !== 'right', passes !== 'left']);
+      if (isPartial) expect(passes).toBeUndefined();
     }
     if (messages.some(([a, b]) => isCut(a, b))) expect(walls).not.toEqual([]);
   });

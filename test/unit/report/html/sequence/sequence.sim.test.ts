@@ -386,6 +386,7 @@ describe('the page of a price', () => {
   test.each(['kafka', 'inventory'])("%s has the client's side, and the loss after a redirection", (name) => {
     const page = storedPage(`prices/${name}`);
     expect(everyMatch(page, /<g class="(wall|side)">/g)).toEqual(['side', 'side', 'wall']);
+    expect(everyMatch(page, />(\d of \d) voters/g)).toEqual(['1 of 3', '2 of 3']);
     const steps = stepsOf(page);
     const fault = steps.findIndex((step) => step.includes('Partition'));
     // The earlier request, its folded messages and its answer.
