@@ -141,14 +141,13 @@ describe('the playground', () => {
   test('doubts what the command doubts', async () => {
     vi.stubGlobal('PAGE_ASSETS', { script: '', policy: '' });
     onTestFinished(() => void vi.unstubAllGlobals());
-    expect(await play('by-client.csv')).toMatchObject({
-      verdict: 'unknown',
-      output: expect.stringContaining('try: npx capcheck check by-client.csv --spec register --sort') as unknown,
-    });
-    expect(await play('by-client.csv', { sort: true })).toMatchObject({ verdict: 'violated' });
+    const doubted = await play('by-client.csv');
+    expect(doubted).toMatchObject({ outcome: { verdict: 'unknown' } });
+    expect(JSON.stringify(doubted)).toContain('"command":"npx capcheck check by-client.csv --spec register --sort');
+    expect(await play('by-client.csv', { sort: true })).toMatchObject({ outcome: { verdict: 'violated' } });
   });
 
   test('suggests flags for what it refuses', async () => {
-    await expect(play('excel-de.csv')).rejects.toThrow(/try: .* --encoding windows-1252 --map/);
+    expect(JSON.stringify(await play('excel-de.csv'))).toMatch(/"command":"npx [^"]* --encoding windows-1252 --map/);
   });
 });
