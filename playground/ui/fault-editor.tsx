@@ -23,6 +23,7 @@ export function FaultEditor({ facts, request: current, isStale, onChange }: Prop
   const request = { ...shown, faultsOf: faultsSourceOf(shown) };
   const { drawn, healMicros } = facts;
   const { removed, added } = request;
+  const count = drawn.length + added.length - removed.length;
   const toggle = (faults: readonly FaultRow[]): void => {
     const ids = new Set(faults.map(({ id }) => id));
     const off = new Set(removed);
@@ -49,9 +50,9 @@ export function FaultEditor({ facts, request: current, isStale, onChange }: Prop
         )}
       </div>
       <p class="help">
-        {drawn.length + added.length === 0
+        {count === 0
           ? 'This plan has no faults.'
-          : `${countOf(drawn.length + added.length - removed.length, 'fault')}. Clear one to run without it. The heal is at ${secondsOf(healMicros)} s.`}
+          : `${countOf(count, 'fault')}. Clear one to run without it. The heal is at ${secondsOf(healMicros)} s.`}
         {isEdited(request) && ' Edits last until you change the system, the faults, the seed or the operations.'}
       </p>
       <ul>

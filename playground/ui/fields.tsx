@@ -36,15 +36,17 @@ interface GroupProps {
   /** The value of each option is `KIND:NAME`. */
   readonly kind: string;
   readonly names: readonly string[];
+  /** Follows each name, since a closed menu doesn't show its groups. */
+  readonly suffix?: string;
 }
 
-export function OptionGroup({ label, kind, names }: GroupProps): VNode | null {
+export function OptionGroup({ label, kind, names, suffix = '' }: GroupProps): VNode | null {
   if (names.length === 0) return null;
   return (
     <optgroup label={label}>
       {names.map((name) => (
         <option key={name} value={`${kind}:${name}`}>
-          {name}
+          {name + suffix}
         </option>
       ))}
     </optgroup>

@@ -79,7 +79,12 @@ export function HistoryForm({ choices, choice, onChange }: Props): VNode {
         </option>
         <OptionGroup label="Linearizability of a" kind="spec" names={choices.specs} />
         <OptionGroup label="Isolation level of transactions" kind="isolation" names={choices.levels} />
-        <OptionGroup label="Guarantees of a workload" kind="workload" names={Object.keys(fields.workloads)} />
+        <OptionGroup
+          label="Guarantees of a workload"
+          kind="workload"
+          names={Object.keys(fields.workloads)}
+          suffix=" workload"
+        />
         <OptionGroup label="Claim of a system" kind="claim" names={namesOf(choices.systems)} />
       </Select>
       {group('Options of the check', ofCheck[selector ?? 'claim'])}

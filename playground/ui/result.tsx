@@ -39,8 +39,9 @@ export function Result({ status, linkedDigest, onCancel, onReset, onApply, onOpe
       )}
       {status.kind === 'failed' && (
         <div class="message">
-          <p role="alert" class="error">
-            <strong>Error:</strong> <Advice text={status.message} suggestions={status.suggestions} onApply={onApply} />
+          <p role="alert" class={hasAdvice(status) ? 'error advice' : 'error'}>
+            <strong>{hasAdvice(status) ? 'One more step:' : 'Error:'}</strong>{' '}
+            <Advice text={status.message} suggestions={status.suggestions} onApply={onApply} />
           </p>
           {onReset !== undefined && (
             <button type="button" onClick={onReset}>
@@ -54,6 +55,11 @@ export function Result({ status, linkedDigest, onCancel, onReset, onApply, onOpe
   );
 }
 
+/** Whether a file was not read, but could be with the suggested flags. */
+function hasAdvice({ suggestions = [] }: { readonly suggestions?: readonly Suggestion[] }): boolean {
+  return suggestions.length > 0;
+}
+
 /** On a narrow screen, the result is below the controls. This bar shows it among them. */
 export function ResultBar({ status }: Pick<Props, 'status'>): VNode | null {
   if (status.kind === 'idle') return null;
@@ -64,7 +70,8 @@ export function ResultBar({ status }: Pick<Props, 'status'>): VNode | null {
         {status.kind === 'judged' && <ResultMark result={status.outcome.result} />}
         {status.kind === 'busy' && `${status.progress.text}…`}
         {status.kind === 'cancelled' && 'Cancelled'}
-        {status.kind === 'failed' && <span class="verdict violated">Error</span>}
+        {status.kind === 'failed' &&
+          (hasAdvice(status) ? 'One more step' : <span class="verdict violated">Error</span>)}
       </span>
       Show the result ↓
     </button>

@@ -1,7 +1,7 @@
 import manifest from '../../package.json' with { type: 'json' };
 import { describeHalves } from '../../src/checkers/core/claims/halves.ts';
 import { choiceName } from '../../src/checkers/core/claims/judge.ts';
-import { summarizeRuns } from '../../src/checkers/core/claims/summary.ts';
+import { type ClaimSummary, summarizeRuns } from '../../src/checkers/core/claims/summary.ts';
 import type { Run } from '../../src/definition/run.ts';
 import { systemNamed } from '../../src/definition/systems/look-up.ts';
 import type { System } from '../../src/definition/systems/system.ts';
@@ -27,6 +27,7 @@ import { htmlOf } from './page.ts';
 
 const MAX_SEARCHED_SEEDS = 1_000;
 const DIGEST_IN_NAME = 8;
+const EDITED = 'edited';
 
 type Report = (progress: JobProgress) => void;
 
@@ -37,11 +38,17 @@ export async function runOnce(systems: readonly System[], request: RunRequest, r
   const simulated = simulatePlan(system, plan, { trace: true });
   // As in `replay`: a seed requests faults, while a case only lists them.
   const { run, result } = isEdited(request) ? simulated : withSkippedFaults(system, simulated);
+  // Edited faults are no longer those of their preset or incident.
+  const { scenario: _, ...unnamed } = result;
+  const shown = isEdited(request) ? { ...unnamed, preset: EDITED } : result;
   // A browser renames a download whose name is taken, so the command would replay the older file.
-  const name = caseName(request).replace(/\.json$/, `-${run.digest.slice(0, DIGEST_IN_NAME)}`);
+  const name = caseName(isEdited(request) ? { ...request, preset: EDITED } : request).replace(
+    /\.json$/,
+    `-${run.digest.slice(0, DIGEST_IN_NAME)}`,
+  );
   const caseFile = `${name}.json`;
   const command = isEdited(request) ? caseCommand({}, 'replay', caseFile) : replayCommand({}, request);
-  const failure: FailureCase = { caseFile, command, codeVersion: `${manifest.version}+playground`, result, run };
+  const failure: FailureCase = { caseFile, command, codeVersion: `${manifest.version}+playground`, result: shown, run };
   const score = summarizeRuns(system.claim, [result]);
   const notes = [...changes, ...notesOf(score).map(withoutFlags)];
   const guarantees = score.guarantees.map(({ name, verdict }) => ({ name, verdict }));
@@ -53,7 +60,7 @@ export async function runOnce(systems: readonly System[], request: RunRequest, r
     standing: score.standing,
     guarantees,
     operations: run.history.invocations.length,
-    notes: score.notTested.length === 0 ? notes : [`not tested: ${score.notTested.join(', ')}`, ...notes],
+    notes: [...describeUntested(score), ...notes],
     html: await htmlOf(caseContent(failure, system, { isAlone: true })),
     name,
     run: {
@@ -67,6 +74,15 @@ export async function runOnce(systems: readonly System[], request: RunRequest, r
       drawn: rowsOf(unedited ?? run),
     },
   };
+}
+
+/** What a run has left untested, and what to do about it. */
+function describeUntested({ notTested, halves }: ClaimSummary): readonly string[] {
+  if (notTested.length === 0) return [];
+  const advice = halves.every(({ isTested }) => isTested)
+    ? 'Try another seed, other faults or more operations.'
+    : 'A CAP choice needs requests on both sides of a lasting partition. Add one, or choose the faults long-partition.';
+  return [`not tested: ${notTested.join(', ')}. ${advice}`];
 }
 
 /** A note of the command, with advice that can be followed in the form. */

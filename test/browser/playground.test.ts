@@ -180,8 +180,21 @@ describe.skipIf(!HAS_CHROMIUM)(`the playground without the site (skipped where t
       expect(await page.locator('.actions .help').innerText()).toContain(name);
       names.add(name);
     }
-    expect(names.size).toBe(3);
+    expect([...names].map((name) => name.replace(/-1-.*/, ''))).toEqual([
+      'dynamo-split-brain',
+      'dynamo-edited',
+      'dynamo-edited',
+    ]);
+    expect(await page.frameLocator('iframe').locator('.card').innerText()).toMatch(/Faults\s+edited/);
     expect(await page.frameLocator('iframe').locator('.reproduce code').first().innerText()).toContain([...names][2]);
+  });
+
+  test('says what to do about a run without faults', async () => {
+    await open('#system=dynamo&faults=split-brain&seed=1&ops=10');
+    await press('Clear all');
+    await verdict();
+    expect(await page.locator('.faults .help').first().innerText()).toContain('This plan has no faults.');
+    expect(await page.locator('.note').first().innerText()).toMatch(/not tested: the AP choice.*long-partition/);
   });
 
   test('groups the faults of an ambush by kind, and removes one of them or a whole kind', async () => {
@@ -276,6 +289,9 @@ describe.skipIf(!HAS_CHROMIUM)(`the playground without the site (skipped where t
   test('a button applies the advice for a table', async () => {
     await openRegisterCheck();
     await choose('table.csv', Buffer.from(TABLE));
+    expect(await verdict()).not.toContain('Error');
+    const checks = await page.getByLabel('Check against').locator('option').allTextContents();
+    expect(checks).toEqual([...new Set(checks)]);
     await press('Check with these flags');
     expect(await verdict()).toContain('violated');
     expect(await page.getByLabel('--rename', { exact: true }).inputValue()).toBe('put=write,get=read');
