@@ -25,7 +25,7 @@ const MEASURES_IN_FAULTS: readonly ProfileMeasure[] = ['answered', 'fallbacks', 
 const MEASURES_WHEN_HEALTHY: readonly ProfileMeasure[] = ['answered', 'fallbacks', 'p50', 'p99', 'stale'];
 
 /** What a guarantee shows without a count: that no answer was stale. */
-const NEVER_STALE: MeasuredValue = { value: 0, unit: 'percent', text: 'none', isSparse: false };
+export const NEVER_STALE: MeasuredValue = { value: 0, unit: 'percent', text: 'none', isSparse: false };
 
 /** The operations that the runs performed, in the order of the claim. */
 export function profiledOperations({ operations, profile }: ClaimSummary): readonly Omit<ProfileRow, 'cells'>[] {

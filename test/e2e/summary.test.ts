@@ -273,7 +273,7 @@ test('the overview counts a price as the console does, and charts every system',
   expect(project.cellsOf('spanner')[2]).toContain(`${refused} of ${refused} requests on a minority side not served`);
   const [, stale] = /stale-reads: (\d+) of/.exec(out.slice(out.indexOf('open-connect')))!;
   expect(project.cellsOf('open-connect')[3]).toContain(`stale reads: ${stale} of `);
-  expect(textOf(between(project.index, '<table class="cost', '</table>'))).toContain(`stale reads ${stale} in `);
+  expect(textOf(between(project.index, '<table class="cost', '</table>'))).toContain(`0 of ${refused} `);
   expect(between(project.index, 'class="bar-charts"', '<table').match(/open-connect/g)).toHaveLength(2);
 });
 

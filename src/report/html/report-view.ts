@@ -104,6 +104,8 @@ export interface FailureCase {
   readonly result: RunResult;
   /** Whether it is an example that comes with capcheck, and was replayed instead of found. */
   readonly isStored?: true;
+  /** For a price: the summary of the other runs of its system in the same report. */
+  readonly summary?: ClaimSummary | undefined;
   /** Record of shrinking, if the case was shrunk. */
   readonly shrunk?: ShrunkFrom;
   /** Result of `capcheck explain`, if there is one. */

@@ -143,6 +143,7 @@ th.wide { min-width: 15rem; max-width: 24rem; }
 @media (min-width: 60rem) { .choices td[data-label="scope"] { width: 32%; } }
 .cost th, .cost td { vertical-align: middle; }
 .cost th[scope="row"] { white-space: nowrap; }
+.cost th small { display: block; max-width: 16rem; white-space: normal; font-weight: normal; }
 .profile .first { border-left: 1px solid var(--rule); padding-left: .9rem; }
 .profile th[scope="colgroup"] { color: inherit; font-weight: 600; font-size: .875rem; }
 .profile thead tr:first-child > * { border-bottom: 0; padding-bottom: 0; }
@@ -448,6 +449,7 @@ td .cases, td .cases li { margin: 0; }
 .bar-chart p { display: contents; }
 .bar-chart svg { width: 100%; height: .9rem; fill: var(--ok); border-left: 1px solid var(--strong-rule); }
 .bar-chart .CP svg { fill: var(--network); }
+.bar-chart .neither svg { fill: var(--strong-rule); }
 .heat td { text-align: center; font-variant-numeric: tabular-nums; padding: .4rem .3rem; border-left: 2px solid var(--ground); }
 .heat th[scope="row"] { font-weight: 400; white-space: nowrap; }
 .heat td .quiet { font-size: .8em; color: inherit; }

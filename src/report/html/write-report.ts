@@ -173,9 +173,11 @@ export function renderPages(
     read(systemPageName(name))?.includes(`"${systemPageStamp(view, name)}"`) === true;
   const renewed = view.names.filter((name) => loaded(name) !== undefined || !isCurrent(name));
   return [
-    ...[...view.cases, ...view.prices].flatMap(({ failure, page }) =>
-      failure ? { file: page, html: casePage(failure, loaded(failure.result.system)) } : [],
-    ),
+    ...[...view.cases, ...view.prices].flatMap(({ failure, page, result }) => {
+      if (failure === undefined) return [];
+      const summary = isPrice(result) ? view.summaryOf(withoutPrice(result.system)) : undefined;
+      return { file: page, html: casePage({ ...failure, summary }, loaded(failure.result.system)) };
+    }),
     ...renewed.map((name) => ({
       file: systemPageName(name),
       html: systemPage(view, name, loaded(name) !== undefined),

@@ -29,6 +29,11 @@ export function choicesOf(claim: ChoosingClaim): readonly OperationChoice[] {
   );
 }
 
+/** The names of the operations that make a choice or, for undefined, neither. */
+export function operationsChoosing(claim: ChoosingClaim, cap: CapChoice | undefined): readonly string[] {
+  return choicesOf(claim).flatMap((one) => (one.cap === cap ? one.name : []));
+}
+
 /** The choices that a claim makes, beginning with its `cap`. */
 export function halvesOf(claim: ChoosingClaim): readonly CapChoice[] {
   return [...new Set([claim.cap, ...choicesOf(claim).map(({ cap }) => cap)])].filter((cap) => cap !== undefined);

@@ -102,6 +102,18 @@ export function addProfiles(...profiles: readonly Profile[]): Profile {
   }));
 }
 
+/** The total of some operations in one situation, or in all. The operations should make the same choice. */
+export function countsIn(
+  profile: Profile,
+  operations: readonly string[],
+  situation?: RequestSituation,
+): ProfileEntry['counts'] {
+  const entries = profile.filter((one) => operations.includes(one.f) && one.situation === (situation ?? one.situation));
+  return addCounts([NO_REQUESTS, ...entries.map(({ counts }) => counts)]);
+}
+
+const NO_REQUESTS: ProfileEntry['counts'] = { requests: 0, answered: 0, fallbacks: 0, examined: 0, stale: 0 };
+
 /** The profile of a run that was disturbed from its start, in a way that its history doesn't record. */
 export function neverHealthy(profile: Profile): Profile {
   return addProfiles(profile.map((one) => (one.situation === 'healthy' ? { ...one, situation: 'faulty' } : one)));

@@ -5,6 +5,7 @@
 //
 // Only the judgement needs the claim's code. A report stores it, and so gives the same summary without that code.
 import { countOf, countText, listText, partOf, words } from '../../../history/text/plain-text.ts';
+import { sumOfCounts } from '../../availability/outcome-counts.ts';
 import type { Guarantee } from '../guarantee.ts';
 import { overallVerdict, type VerdictKind } from '../verdict.ts';
 import { ALL_REQUESTS, type ChoiceMeasure } from './choice.ts';
@@ -13,6 +14,7 @@ import {
   choicesOf,
   type ChoosingClaim,
   countsFor,
+  operationsChoosing,
   operationsCoveredBy,
   halvesOf,
   type OperationChoice,
@@ -20,6 +22,7 @@ import {
 import type { CapChoice, HistoryClaim } from './history-claim.ts';
 import { choiceName, type Judgement, judgeScore, type Strength } from './judge.ts';
 import { priceOfChoice, REFUSAL_PRICE } from './prices.ts';
+import { countsIn } from './profile.ts';
 import {
   describeStrongest,
   PROPERTIES,
@@ -51,6 +54,8 @@ export interface Kept {
   /** Undefined if no run checked any of them. */
   readonly standing: Standing | undefined;
   readonly scope: string;
+  /** For the answers of AP: the requests on which the verdict rests, such as `3 of 3 answered on a minority side`. */
+  readonly evidence?: string | undefined;
 }
 
 /** The operations that make one CAP choice. The verdict covers all their guarantees, since answers must be right. */
@@ -60,6 +65,8 @@ export interface HalfSummary extends Kept {
   readonly isNarrow: boolean;
   readonly isTested: boolean;
   readonly measures: readonly ChoiceMeasure[];
+  /** The requests that were served on a minority side, out of those that the verdict counts there. */
+  readonly servedAlone: SampledShare;
   /** Undefined while a failure is open: giving something up is a price only if the rest is kept. */
   readonly price: Price | undefined;
 }
@@ -85,6 +92,8 @@ export interface Price extends SampledShare {
   readonly name: string;
   /** The count with what it counts, such as `32 of 32 requests on a minority side not served`. */
   readonly text: string;
+  /** How the count differs from the profile's, such as `not counting reads under a lease`. */
+  readonly note?: string | undefined;
 }
 
 /** A cell of the CAP table. A system may keep a property for some operations, and give it up for others. */
@@ -163,6 +172,7 @@ export function summarizeClaim(
       isNarrow: onlyFor !== undefined || measures.some(({ scope }) => scope !== ALL_REQUESTS),
       isTested,
       measures,
+      servedAlone: cap === 'CP' ? servedWithoutQuorum(score) : answeredAlone(claim, score),
       price: hasOpenFailure ? undefined : measurePrice(claim, score, cap),
     };
   });
@@ -171,7 +181,7 @@ export function summarizeClaim(
     const payer = halves.find(({ cap }) => GIVEN_UP[cap] === column.name);
     const kept =
       column.name === 'choices'
-        ? keptAvailability(claim, guarantees, halves, judgement)
+        ? keptAvailability(claim, score, guarantees, halves, judgement)
         : keptProperty(claim, guarantees, column.name);
     if (payer !== undefined) {
       const whyAbsent = hasOpenFailure ? 'no price: a failure is open' : 'not measured';
@@ -334,6 +344,7 @@ function keptInstead(claim: ClaimOutline, all: readonly GuaranteeSummary[]): Kep
 
 function keptAvailability(
   claim: ClaimOutline,
+  { profile }: Score,
   all: readonly GuaranteeSummary[],
   halves: readonly HalfSummary[],
   { halves: verdicts, choice }: Judgement,
@@ -345,20 +356,66 @@ function keptAvailability(
   const ofHalf = verdicts?.AP ?? choice;
   // Its checks can hold although the answers were only fallbacks, or came after the fault.
   const isDoubted = own === 'holds' && (ofHalf === 'vacuous' || ofHalf === 'unknown');
-  return { standing: isDoubted ? combinedStanding([own, ofHalf]) : own, scope: half.scope };
+  const { observed, of } = half.servedAlone;
+  // A region that is cut off from the others is a minority side, but the profile asks whether it has its own quorum.
+  const { requests } = countsIn(profile, operationsChoosing(claim, 'AP'), 'cut-off');
+  const stricter = requests < of ? `, ${countText(requests)} in a partition without a quorum` : '';
+  return {
+    standing: isDoubted ? combinedStanding([own, ofHalf]) : own,
+    scope: half.scope,
+    evidence: of === 0 ? undefined : `${partOf(observed, of, 'request')} answered on a minority side${stricter}`,
+  };
+}
+
+/** The requests without which `checkChoice` calls AP untested. Those that outlasted the fault show nothing. */
+function answeredAlone(claim: ClaimOutline, { availabilityCost: { outcomes = [] } }: Score): SampledShare {
+  const operations = operationsChoosing(claim, 'AP');
+  const alone = outcomes.filter(
+    ({ f, situation, outcome }) => operations.includes(f) && situation === 'minority' && outcome !== 'outlasting',
+  );
+  return { observed: sumOfCounts(alone.filter(({ outcome }) => outcome !== 'unanswered')), of: sumOfCounts(alone) };
+}
+
+function isRefusal({ name }: { readonly name: string }): boolean {
+  return name === 'minority-refuses';
+}
+
+/** The same requests as in the verdict on the choice, which leaves out those that need no quorum. */
+function servedWithoutQuorum({ guarantees }: Score): SampledShare {
+  const { refused = 0, minorityOperations = 0 } = guarantees.find(isRefusal)?.exercised ?? {};
+  return { observed: minorityOperations - refused, of: minorityOperations };
 }
 
 function measurePrice(claim: ClaimOutline, score: Score, cap: CapChoice): Price | undefined {
   const name = priceOfChoice(claim, cap);
   if (name === undefined) return undefined;
-  if (name !== REFUSAL_PRICE.name) {
-    const { observed = 0, of = 0 } = score.tradeoffs.find((one) => one.name === name) ?? {};
-    return { name, observed, of, text: `${words(name)}: ${partOf(observed, of, 'opportunity')}` };
+  if (name === REFUSAL_PRICE.name) {
+    const { observed: served, of } = servedWithoutQuorum(score);
+    const situation = claim.guarantees.find(isRefusal)?.choice?.situation ?? 'on a minority side';
+    const text = `${partOf(of - served, of, 'request')} ${situation} not served`;
+    return { name, observed: of - served, of, text, note: noteOnRefusals(claim, score) };
   }
-  // The same requests as in the verdict on the choice, which leaves out those that need no quorum.
-  const isRefusal = (one: { readonly name: string }): boolean => one.name === 'minority-refuses';
-  const { refused = 0, minorityOperations = 0 } = score.guarantees.find(isRefusal)?.exercised ?? {};
-  const situation = claim.guarantees.find(isRefusal)?.choice?.situation ?? 'on a minority side';
-  const text = `${partOf(refused, minorityOperations, 'request')} ${situation} not served`;
-  return { name, observed: refused, of: minorityOperations, text };
+  // A trade-off counts the whole history. If that includes CP requests, only the profile can leave them out.
+  if (countsIn(score.profile, operationsChoosing(claim, 'CP')).examined > 0) {
+    const { stale, examined } = countsIn(score.profile, operationsChoosing(claim, 'AP'));
+    const text = `${words(name)}: ${partOf(stale, examined, 'opportunity')}`;
+    return { name, observed: stale, of: examined, text, note: 'not counting CP requests' };
+  }
+  const { observed = 0, of = 0 } = score.tradeoffs.find((one) => one.name === name) ?? {};
+  return { name, observed, of, text: `${words(name)}: ${partOf(observed, of, 'opportunity')}` };
+}
+
+/** Explains the answers that the profile shows for clients that were cut off. */
+function noteOnRefusals(claim: ClaimOutline, { profile, guarantees }: Score): string | undefined {
+  const others = operationsChoosing(claim, undefined).filter((f) => countsIn(profile, [f], 'cut-off').answered > 0);
+  const { leaseMargin, leaseMicros } = guarantees.find(isRefusal)?.parameters ?? {};
+  const isLeased = ({ name, access, cap }: OperationChoice): boolean => {
+    const { answered, fallbacks } = countsIn(profile, [name], 'cut-off');
+    return cap === 'CP' && access === 'read' && answered > fallbacks && Boolean(leaseMargin || leaseMicros);
+  };
+  const leftOut = choicesOf(claim).some(isLeased) ? [...others, 'reads under a lease'] : others;
+  const notes = leftOut.length === 0 ? [] : [`not counting ${listText(leftOut)}`];
+  if (countsIn(profile, operationsChoosing(claim, 'CP'), 'cut-off').fallbacks > 0)
+    notes.push('a fallback counts as not served');
+  return notes.join('; ') || undefined;
 }

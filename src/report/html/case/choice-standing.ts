@@ -1,8 +1,10 @@
 // An anomaly that follows from a choice is no bug: it is the price of a CAP choice, or of a setting that the user made.
 import { halvesOf } from '../../../checkers/core/claims/halves.ts';
 import { IN_PARTITION, isUnknownOutcome, payerOf, REFUSAL_PRICE } from '../../../checkers/core/claims/prices.ts';
+import { countsIn } from '../../../checkers/core/claims/profile.ts';
+import type { ClaimSummary } from '../../../checkers/core/claims/summary.ts';
 import { parseDesign, withoutPrice } from '../../../definition/systems/designs.ts';
-import { listText, words } from '../../../history/text/plain-text.ts';
+import { listText, partOf, words } from '../../../history/text/plain-text.ts';
 import type { RunResult } from '../../../search/plans/run-result.ts';
 import type { CaseView } from './case-view.ts';
 
@@ -43,7 +45,7 @@ export function priceWordingOf({ failure, system, witness }: CaseView): PriceWor
     return {
       title,
       headline: `${chooser} chooses availability, and pays with ${words(price)}.`,
-      explanation: `${design} answers without making sure that its data is up to date, and so gives up ${givesUp} here.`,
+      explanation: `${design} answers without making sure that its data is up to date, and so gives up ${givesUp} here.${staleWhenHealthy(failure.summary)}`,
       paid,
     };
   const unknown = isUnknownOutcome(kind) ? ' The client is not told whether its request took effect.' : '';
@@ -53,6 +55,15 @@ export function priceWordingOf({ failure, system, witness }: CaseView): PriceWor
     explanation: `Without a quorum, ${design} can’t be sure of its data, so its claim lets it leave a request unserved.${unknown}`,
     paid,
   };
+}
+
+/** The example is usually a partition, which must not pass for the only cause. */
+function staleWhenHealthy(summary: ClaimSummary | undefined): string {
+  if (summary === undefined) return '';
+  const operations = summary.operations.flatMap(({ name, cap }) => (cap === 'AP' ? name : []));
+  const { stale, examined } = countsIn(summary.profile, operations, 'healthy');
+  if (stale === 0) return '';
+  return ` It also pays without any fault: other runs had stale data in ${partOf(stale, examined, 'answer')} examined while healthy.`;
 }
 
 /** How a failure's page classifies a violation under settings that the user has changed. Undefined without any. */

@@ -1,11 +1,10 @@
 import type { VNode } from 'preact';
-import { minorityShares, type SampledShare } from '../../../checkers/core/claims/claim-result.ts';
 import { countText, durationText, words } from '../../../history/text/plain-text.ts';
 import { readShare } from '../../measures.ts';
 import { ScrollTable, Section, TableHead, VerdictMark } from '../document.tsx';
 import { systemPageName } from '../page-names.ts';
 import { BarChart } from './bar-chart.tsx';
-import { ShareBar, ShareText } from './share.tsx';
+import { MeasureText, ShareBar, ShareText } from './share.tsx';
 import type { SystemCost } from './system-cost.ts';
 
 interface Column {
@@ -18,22 +17,19 @@ interface Column {
 const NO_DATA = <span class="quiet">no data</span>;
 
 const COLUMNS: readonly Column[] = [
-  ...(['writes', 'reads'] as const).map((access): Column => ({
-    title: `cut off: ${access} answered`,
-    needsPartition: true,
-    cell: ({ total }) => <ShareBar share={minorityShares(total)[access]} />,
-  })),
+  { title: 'served when cut off', needsPartition: true, cell: ({ servedAlone }) => <ShareBar share={servedAlone} /> },
+  { title: 'stale answers', needsPartition: true, cell: ({ stale }) => <MeasureText reading={stale} /> },
   {
     title: 'most frequent anomaly',
     needsPartition: true,
-    cell: ({ anomaly: { name, observed, of } }) =>
-      of === 0 ? (
-        NO_DATA
+    cell: ({ anomaly, total: { answered } }) =>
+      anomaly === undefined || answered === 0 ? (
+        <span class="quiet">–</span>
       ) : (
         <span class="measure">
-          {name === undefined ? 'none' : words(name)}{' '}
+          {words(anomaly.name)}{' '}
           <span class="quiet">
-            {countText(observed)} in {countText(of)} answers
+            {countText(anomaly.observed)} in {countText(answered)} answers
           </span>
         </span>
       ),
@@ -47,7 +43,7 @@ const COLUMNS: readonly Column[] = [
   {
     title: 'answered overall',
     needsPartition: false,
-    cell: ({ total }) => <ShareText share={{ observed: total.answered, of: total.operations }} />,
+    cell: ({ answered }) => <ShareText share={answered} />,
   },
 ];
 
@@ -60,9 +56,9 @@ export function CostSection({ costs }: { readonly costs: readonly SystemCost[] }
     <Section id="availability" title={costTitle(costs)}>
       {hasSplit && (
         <p class="quiet">
-          These numbers count all requests, including those that the CAP choice does not cover. A CP system may buffer
-          writes, serve historical reads, or keep answering until its leader's lease expires. An AP system may need a
-          majority within one region.
+          Each choice of a system is counted by itself. Operations that make neither choice, such as reads of a
+          snapshot, promise neither an answer nor fresh data. A CP answer can be stale outside the scope of its
+          guarantee: as a fallback, or after a write in another region.
         </p>
       )}
       <CapChart costs={costs} />
@@ -70,11 +66,12 @@ export function CostSection({ costs }: { readonly costs: readonly SystemCost[] }
         <TableHead titles={['system', ...columns.map(({ title }) => title)]} />
         <tbody>
           {costs.map((cost) => (
-            <tr key={cost.name} data-filter={cost.name}>
+            <tr key={`${cost.name} ${cost.cap}`} data-filter={cost.name}>
               <th scope="row">
                 <a href={`${systemPageName(cost.name)}#profile`}>{cost.name}</a>{' '}
                 {cost.cap !== undefined && <span class="cap">{cost.cap}</span>}{' '}
-                {cost.isViolated && <VerdictMark verdict="violated" />}
+                {cost.isViolated && <VerdictMark verdict="violated" />}{' '}
+                {cost.operations.length > 0 && <small class="quiet">{cost.operations.join(', ')}</small>}
               </th>
               {columns.map((column) => (
                 <td key={column.title} data-label={column.title}>
@@ -86,13 +83,13 @@ export function CostSection({ costs }: { readonly costs: readonly SystemCost[] }
         </tbody>
       </ScrollTable>
       <p class="quiet">
-        An expected rejection, such as a failed precondition, counts as an answer. The page of a system has its
-        latencies and stale results, for each operation.
+        An expected rejection, such as a failed precondition, counts as an answer. For CP, only a success counts as
+        served. The page of a system has its latencies and stale results, for each operation.
         {hasSplit &&
-          ' A request is cut off if its side of a partition lacks a majority of the voters from start to end. ' +
+          ' For a choice, the requests that were cut off are those on which its verdict rests. ' +
             'These numbers include failovers, and other faults that coincide with a partition. ' +
-            'Anomalies are those that a claim allows, counted with and without a partition. ' +
-            'Recovery is the time from the end of the partition until a cut-off client is served again, including any delay from later faults.'}
+            'Anomalies are those that a claim allows. They are shown only where all operations make the same choice. ' +
+            'Recovery is the time from the end of the partition until a cut-off client of the system is served again, including any delay from later faults.'}
       </p>
     </Section>
   );
@@ -100,30 +97,33 @@ export function CostSection({ costs }: { readonly costs: readonly SystemCost[] }
 
 export function costTitle(costs: readonly SystemCost[]): string {
   if (!hasPartitions(costs)) return 'Availability';
-  return costs.length > 1 ? 'The price of each choice' : 'The price of a partition';
+  return new Set(costs.map(({ name }) => name)).size > 1 ? 'The price of each choice' : 'The price of a partition';
 }
 
 function hasPartitions(costs: readonly SystemCost[]): boolean {
-  return costs.some(({ total }) => total.minorityOperations > 0);
+  return costs.some(({ total, servedAlone }) => total.minorityOperations + servedAlone.of > 0);
 }
 
-/** What each system answered while it was cut off, beside the anomalies that its clients saw. */
-function CapChart(props: { readonly costs: readonly SystemCost[] }): VNode | null {
-  const costs = props.costs.filter(({ cap }) => cap !== undefined);
-  if (costs.length < 2 || !hasPartitions(costs)) return null;
-  const barsOf = (share: (cost: SystemCost) => SampledShare) =>
-    costs.map((cost) => ({ label: `${cost.name} (${cost.cap})`, reading: readShare(share(cost)), class: cost.cap! }));
+/** What each choice served while it was cut off, beside the stale answers that its clients saw. */
+function CapChart({ costs }: { readonly costs: readonly SystemCost[] }): VNode | null {
+  const choices = costs.filter(({ cap }) => cap !== undefined);
+  if (choices.length < 2 || !hasPartitions(choices)) return null;
+  const others = costs.filter(({ cap, examined }) => cap === undefined && examined.length > 0);
+  const barOf = ({ name, cap, examined }: SystemCost) => ({
+    label: `${name} (${cap ?? examined.join(', ')})`,
+    class: cap ?? 'neither',
+  });
   return (
     <div class="bar-charts">
       <BarChart
         title="Availability"
-        meaning="answered writes, out of those sent while cut off from the majority"
-        bars={barsOf(({ writes }) => writes)}
+        meaning="requests that were served when cut off"
+        bars={choices.map((cost) => ({ ...barOf(cost), reading: readShare(cost.servedAlone) }))}
       />
       <BarChart
-        title="Anomalies"
-        meaning="the most frequent one, as a share of all answers"
-        bars={barsOf(({ anomaly }) => anomaly)}
+        title="Stale answers"
+        meaning="out of those examined, with and without faults"
+        bars={[...choices, ...others].map((cost) => ({ ...barOf(cost), reading: cost.stale }))}
       />
     </div>
   );

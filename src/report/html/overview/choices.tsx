@@ -75,6 +75,7 @@ function ChoiceRow({ view, name, half, isLoaded }: RowProps): VNode {
   const { claim } = view.factsOf(name)!;
   const summary = view.summaryOf(name);
   const { standing } = half;
+  const evidence = summary.cells.choices.kept?.evidence;
   // Most limits are about quorums.
   const hasLimits = isLoaded && (half.cap === 'CP' || summary.halves.length === 1);
   // The first row has the measures of operations that make neither choice.
@@ -95,6 +96,15 @@ function ChoiceRow({ view, name, half, isLoaded }: RowProps): VNode {
               <span class="quiet">operations: {operations.join(', ')}</span>
             </p>
           ))}
+          {half.cap === 'AP' && evidence !== undefined && (
+            <p>
+              <strong>AP</strong> {evidence}{' '}
+              <span class="quiet">
+                On a minority side, a client reaches at most half of all servers, because of a partition or crashes. The
+                profile calls it cut off only in a partition that leaves it no quorum, not even within its region.
+              </span>
+            </p>
+          )}
           {(hasLimits ? describeLimits(claim) : []).map((limit) => (
             <p key={limit} class="quiet">
               {limit}

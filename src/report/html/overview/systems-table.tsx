@@ -37,7 +37,8 @@ export function SystemsTable({ view }: { readonly view: ReportView }): VNode {
       {hasChoices && (
         <p>
           What a system claims is checked: it <b>holds</b> if the runs tested it, and none broke it. What is{' '}
-          <b>given up</b> is the price of the CAP choice, and is measured.
+          <b>given up</b> is the price of the CAP choice, and is measured. An <b>opportunity</b> is a case in which the
+          price could show, such as a read after an acknowledged update. Each system's page says what it counts.
         </p>
       )}
       <ScrollTable caption={caption} class="systems stacked">
@@ -195,7 +196,12 @@ function PropertyCell({ view, name, summary, column }: Row & { readonly column: 
   return (
     <>
       {kept && <Evidence name={name} section={column.name} verdict={kept.standing} />}{' '}
-      {kept && <small>for {kept.scope}</small>}{' '}
+      {kept && (
+        <small>
+          for {kept.scope}
+          {kept.evidence && `: ${kept.evidence}`}
+        </small>
+      )}{' '}
       {example !== undefined && (
         <a class="example" href={example.page}>
           {wantsInjected ? '(see a caught bug)' : '(see the anomaly)'}
@@ -223,7 +229,12 @@ function GivenUp({ view, name, price }: Omit<Row, 'summary'> & { readonly price:
       >
         given up
       </a>{' '}
-      {price.observed > 0 && <small>{price.text}</small>}{' '}
+      {price.observed > 0 && (
+        <small>
+          {price.text}
+          {price.note && ` (${price.note})`}
+        </small>
+      )}{' '}
       {shown && (
         <a class="example" href={shown.page}>
           (see an example)
