@@ -1,4 +1,4 @@
-import type { Catalogue, Relation } from '../sql/footprint.ts';
+import type { SqlCatalogue, Relation } from '../sql/footprint.ts';
 import { sqlRequest } from '../sql/statement.ts';
 import { qualifiedName, type SchemaObject, type Session } from './session.ts';
 
@@ -34,7 +34,7 @@ export async function readReferences({ query, isTested }: Session): Promise<Fore
 export async function readCatalogue(
   { query, isTested }: Session,
   references: readonly ForeignKeyConstraint[],
-): Promise<Catalogue> {
+): Promise<SqlCatalogue> {
   const names = async (column: string, from: string): Promise<string[]> =>
     (await query<SchemaObject>(`select lower(${column}) as name from information_schema.${from}`)).map(
       ({ name }) => name,

@@ -3,7 +3,7 @@
 import { quoteLongNumbers } from '../../atomicity/checker/values.ts';
 import { hasSteps } from '../../definition/nodes/capabilities.ts';
 import { compareTables, describeNewTable, type Snapshot, type TableVersions } from '../../definition/nodes/snapshot.ts';
-import { type Catalogue, inspect } from '../sql/footprint.ts';
+import { type SqlCatalogue, inspect } from '../sql/footprint.ts';
 import { type Sequence, Sequences } from '../sql/sequences.ts';
 import { openSession } from './connection.ts';
 import { CREATE_GATES, HAS_LOCK_WAIT, PASS_GATE, stallInTriggers } from './stall.ts';
@@ -16,7 +16,7 @@ const columnsOf = (table: string, numbers: string): string => `(
   select case when every(attgenerated = '') then array_agg(lower(attname)) end
   from pg_attribute where attrelid = ${table} and attnum = any(${numbers}))`;
 
-/** A query for the `Catalogue` as JSON. Functions in C, such as those of `citext` or `uuid-ossp`, touch no tables. */
+/** A query for the `SqlCatalogue` as JSON. Functions in C, such as those of `citext` or `uuid-ossp`, touch no tables. */
 const CATALOGUE: string = `
 with code as (
   select p.oid, proname from pg_proc p join pg_language l on l.oid = prolang
@@ -195,7 +195,7 @@ export async function saveTables(host: string): Promise<Snapshot> {
   const { query } = await openSession(host);
   const hasOneSession = /emscripten/i.test(await query('select version()'));
   // Disable JIT, which would take longer to compile this query than to run it.
-  const catalogue = JSON.parse(await query(`set local jit = off; ${CATALOGUE}`)) as Catalogue;
+  const catalogue = JSON.parse(await query(`set local jit = off; ${CATALOGUE}`)) as SqlCatalogue;
   const sequences = new Sequences(JSON.parse(await query(saveScript(!hasOneSession))) as Sequence[], (id, next) =>
     query(`select setval(${id}, ${next}, false)`).then(() => true),
   );

@@ -3,7 +3,7 @@ import type { Footprint, StoreCapabilities } from '../../definition/nodes/capabi
 import { isBuiltInFunction } from './functions.ts';
 
 /** The schema of a database. Names are in lower case, and lack their schema. */
-export interface Catalogue {
+export interface SqlCatalogue {
   readonly relations: readonly Relation[];
   readonly foreignKeys: readonly ForeignKey[];
   /** The columns keep their case, as in rows. */
@@ -35,7 +35,7 @@ export interface ForeignKey {
 }
 
 /** Implements the capability `catalogue`. */
-export function inspect(catalogue: Catalogue): StoreCapabilities['catalogue'] {
+export function inspect(catalogue: SqlCatalogue): StoreCapabilities['catalogue'] {
   return {
     footprintOf: footprintsIn(catalogue),
     uniqueKeysOf: (name) => catalogue.uniqueKeys.flatMap(({ table, columns }) => (table === name ? [columns] : [])),
@@ -43,7 +43,7 @@ export function inspect(catalogue: Catalogue): StoreCapabilities['catalogue'] {
 }
 
 /** Implements `catalogue.footprintOf`. */
-function footprintsIn(catalogue: Catalogue): (call: ServiceCall) => Footprint {
+function footprintsIn(catalogue: SqlCatalogue): (call: ServiceCall) => Footprint {
   const relations = Map.groupBy(catalogue.relations, ({ name }) => name);
   const keysFrom = Map.groupBy(catalogue.foreignKeys, ({ child }) => child);
   const keysTo = Map.groupBy(catalogue.foreignKeys, ({ parent }) => parent);
