@@ -50,8 +50,6 @@ export function effectAnomalies(sent: readonly Sent[], all: readonly Received[],
       ? acknowledgedAt(a) < first(b).start
       : rules.order === 'per-sender' && first(a).process === first(b).process && first(a).start < first(b).start;
   const copies = (effect: Effect): Effect[] => effects.filter((one) => one.id === effect.id && together(one, effect));
-  /** The copies of a duplicate need not agree with each other. */
-  const hasCopies = (id: string): boolean => effects.some((effect) => effect.id === id && copies(effect).length > 1);
   const begun = ({ id, by }: Effect): Sent[] => attempts(id).filter(({ start }) => start < by.end);
 
   const ids = [...new Set(sent.map(({ id }) => id))];
@@ -99,9 +97,10 @@ export function effectAnomalies(sent: readonly Sent[], all: readonly Received[],
     phantom: effects.some((effect) => begun(effect).length === 0),
     failed: effects.some((effect) => begun(effect).length > 0 && begun(effect).every((one) => one.outcome === 'fail')),
     misplaced: effects.some((effect) => attempts(effect.id).length > 0 && !isInScope(effect)),
+    // The copies of a duplicate need not agree with an earlier listing, or with each other.
     altered:
       effects.some(isAltered) ||
-      relistings.some(([a, b]) => a.by.scope === b.by.scope && a.amount !== b.amount && !hasCopies(a.id)),
+      relistings.some(([a, b]) => a.by.scope === b.by.scope && a.amount !== b.amount && copies(b).length === 1),
     reordered: effects
       .filter((a) => isInScope(a) && copies(a)[0] === a)
       .some((a) => effects.some((b) => isInScope(b) && together(a, b) && seenBefore(b, a) && mustPrecede(a.id, b.id))),
