@@ -8,19 +8,20 @@ import { applyMutant, type Mutant } from './inject-mutants.ts';
 import type { Job, Result } from './runtime.ts';
 import { type Site, withSwitches } from './targeted/site.ts';
 
-/** Programs are written here so that they can resolve the project's packages. */
 export const CACHE = 'node_modules/.cache/mutants';
+/** Two levels deep, like the chunks of `dist`, so that a program finds the package's files, such as its stack sampler. */
+const PROGRAMS = '.bundled/mutants';
 
 /** Runs one job at a time. Results are kept on disk for as long as the code is unchanged. */
 export class Runner {
-  readonly #program = resolve(CACHE, `${randomUUID()}.mjs`);
+  readonly #program = resolve(PROGRAMS, `${randomUUID()}.mjs`);
   readonly #path: string;
   readonly #results: Map<string, Result>;
   #worker: Worker | undefined;
 
   constructor(code: string) {
     this.#path = resolve(CACHE, createHash('sha256').update(code).digest('hex').slice(0, 16));
-    mkdirSync(CACHE, { recursive: true });
+    for (const folder of [CACHE, PROGRAMS]) mkdirSync(folder, { recursive: true });
     writeFileSync(this.#program, code);
     const lines = existsSync(`${this.#path}.jsonl`) ? readFileSync(`${this.#path}.jsonl`, 'utf8').split('\n') : [];
     // A killed process may have left a partial line.
