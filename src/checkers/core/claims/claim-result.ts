@@ -51,7 +51,7 @@ export interface SampledShare {
 }
 
 /** The answered writes and reads of clients that were cut off from the majority. */
-export function minorityShares(cost: AvailabilityCost): {
+function minorityShares(cost: AvailabilityCost): {
   readonly writes: SampledShare;
   readonly reads: SampledShare;
 } {
