@@ -105,7 +105,10 @@ describeSite('the playground', (open) => {
     await page.getByLabel('Variant').selectOption('');
     await page.getByLabel('Operations').fill('1000');
     await press(page, 'Find next failing seed');
-    await page.getByText(/no violation in \d+ run/).waitFor();
+    await page
+      .getByRole('region', { name: 'Result' })
+      .getByText(/no violation in \d+ run/)
+      .waitFor();
     await press(page, 'Cancel');
     await page.getByText('Cancelled').waitFor();
     await page.getByLabel('System').selectOption('synod');
