@@ -110,7 +110,7 @@ describeSite('the playground', (open) => {
       .getByText(/no violation in \d+ run/)
       .waitFor();
     await press(page, 'Cancel');
-    await page.getByText('Cancelled').waitFor();
+    await page.getByText('Cancelled. Last step').waitFor();
     await page.getByLabel('System').selectOption('synod');
     expect(await verdictOn(page)).toMatch(PASSED);
   });
