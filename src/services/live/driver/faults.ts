@@ -12,6 +12,7 @@ import type { DamageKind } from '../../../simulation/disk-files.ts';
 import type { Random } from '../../../workloads/random.ts';
 import { DEFAULT_GRACE_MILLIS } from '../../definition/servers/server-options.ts';
 import { endWithThisProcess } from '../../support/processes.ts';
+import { within } from '../../support/within.ts';
 import type { LiveKind } from '../doctor.ts';
 import { type LiveCluster, NotReadyError } from './cluster.ts';
 import type { RunningHost } from './host.ts';
@@ -20,6 +21,7 @@ import type { LiveLink } from './network.ts';
 
 const REPEAT_MILLIS = 100;
 const STORE_DOWN_MILLIS = 120_000;
+const DETACH_MILLIS = 1_000;
 /** How long both versions run side by side between one host becoming ready and the next one stopping. */
 const TURN_MILLIS = 1_000;
 
@@ -172,9 +174,11 @@ function interceptSyncs({ pids }: RunningHost, how: string): Heal {
   const [program = '', ...args] = [...endWithThisProcess(), 'strace', '--follow-forks', ...flags];
   const tracer = spawn(program, args, { stdio: 'ignore' });
   const exited = once(tracer, 'exit');
-  return () => {
+  return async () => {
     tracer.kill();
-    return exited;
+    // If the host is killed while strace detaches, each waits for the other forever.
+    await within(DETACH_MILLIS, exited).catch(() => tracer.kill('SIGKILL'));
+    await exited;
   };
 }
 
