@@ -7,6 +7,7 @@ import type { Spec } from '../../src/checkers/linearizability/spec.ts';
 import { specOf } from '../../src/checkers/linearizability/specs/catalogue.ts';
 import { withExtraOperations } from '../../src/checkers/linearizability/specs/extra-operations.ts';
 import { columnsOf } from '../../src/history/columns.ts';
+import { History } from '../../src/history/history.ts';
 import { hasOrder } from '../helpers/linearizability/brute-force.ts';
 import { shapeOf } from '../helpers/linearizability/compare-with-brute-force.ts';
 import { randomHistory, type Subject } from '../helpers/linearizability/random-history.ts';
@@ -47,6 +48,13 @@ describe.each(cases)('%s', (_, base, subject, given) => {
       const failing = callsOf(history)[bound.failing]!;
       const shown = spec.quantities![bound.name]!.shown(failing) as number;
       expect(bound.side === 'at least' ? shown < bound.limit : shown > bound.limit, `seed ${seed}`).toBe(true);
+
+      const earlier = columnsOf(new History(history.operations.slice(0, object.calls.endOf(bound.failing))));
+      const { calls } = partitionCalls(earlier, spec, undefined).partitions[0]!;
+      expect(
+        findBrokenBound(spec, spec.initial, calls, earlier.values),
+        `an earlier bound, seed ${seed}`,
+      ).toBeUndefined();
 
       const { fast: _fast, ...slow } = spec;
       const verdict = checkLinearizability(history, { spec: slow, trustHints: true });

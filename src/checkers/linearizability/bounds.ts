@@ -38,22 +38,26 @@ interface Readings {
   readonly shown: readonly (Integer | undefined)[];
 }
 
-/** Finds a call on one object that breaks a bound. If there is none, the calls may still have no valid order. */
+/**
+ * Finds the first call on one object that breaks a bound. Later ones may be right, and only contradict that call. If
+ * there is none, the calls may still have no valid order.
+ */
 export function findBrokenBound(
   spec: Spec,
   initial: unknown,
   calls: CallTable,
   values: readonly unknown[],
 ): BrokenBound | undefined {
+  const broken: BrokenBound[] = [];
   for (const [name, quantity] of Object.entries(spec.quantities ?? {})) {
     const [lower, upper] = readingsOf(quantity);
     const low = findTooLow(calls, lower);
-    if (low !== undefined) return { ...low, name, side: 'at least' };
+    if (low !== undefined) broken.push({ ...low, name, side: 'at least' });
     const high = findTooLow(calls, upper);
     if (high !== undefined)
-      return { ...high, name, side: 'at most', limit: negate(high.limit), from: negate(high.from) };
+      broken.push({ ...high, name, side: 'at most', limit: negate(high.limit), from: negate(high.from) });
   }
-  return undefined;
+  return broken.sort((a, b) => calls.endOf(a.failing) - calls.endOf(b.failing))[0];
 
   function readingsOf(quantity: Quantity): readonly [Readings, Readings] {
     const least: Integer[] = [];
