@@ -99,8 +99,8 @@ function textsOf(value: unknown): readonly string[] {
  * new one.
  */
 function initialHint(columns: Columns, { anomaly, core }: FoundViolation, initial: string): string | undefined {
-  const [read] = core?.operations ?? [];
-  const isAlone = anomaly.operations.length === (anomaly.kind === 'future-read' ? 2 : 1);
+  const [read, other] = core?.operations ?? [];
+  const isAlone = other === undefined && anomaly.operations.length === (anomaly.kind === 'future-read' ? 2 : 1);
   if (core === undefined || read === undefined || core.begin >= 0 || !isAlone) return undefined;
   const { f, argument, result } = read;
   const isRead = (position: number): boolean => ['read', 'get'].includes(fNameAt(columns, position));

@@ -31,10 +31,12 @@ export function checkCounter(calls: CallTable, values: ValueNumbers, initial: un
   /** Maps each value that an increment returned to that increment's row. */
   const pinned = new Map<number, number>();
   let hasLostUpdate = false;
+  let increments = 0;
   for (let row = 0; row < length; row++) {
     const name = COUNTER_OPERATIONS[calls.operationOf(row)]!;
     const amount = isRead(row) ? 1 : amountOf(name, values.valueOf(calls.argumentOf(row)));
     if (amount !== 1) return inapplicable(`a counter is incremented by ${canonicalText(amount)}`);
+    if (!isRead(row)) increments++;
     const sum = calls.hasReturned(row) ? sumAfter(name, amount, values.valueOf(calls.resultOf(row))) : undefined;
     if (sum === undefined) continue;
     if (!isInteger(sum)) return inapplicable(`a counter is read as ${canonicalText(sum)}`);
@@ -82,9 +84,11 @@ export function checkCounter(calls: CallTable, values: ValueNumbers, initial: un
     },
     (row) => {
       if (isRead(row) && isDone[row] === 0) raising.push(row);
-      while (isDone[row] === 0)
-        if (!raise(calls.endOf(row)))
-          return violation(isRead(row) && !pinned.has(count + 1) ? 'future-read' : 'non-linearizable', [], [row]);
+      while (isDone[row] === 0) {
+        if (raise(calls.endOf(row))) continue;
+        const isEarly = isRead(row) && !pinned.has(count + 1) && countSeenBy(row) <= increments;
+        return violation(isEarly ? 'future-read' : 'non-linearizable', [], [row]);
+      }
       return undefined;
     },
   );

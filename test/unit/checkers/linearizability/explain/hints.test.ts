@@ -33,6 +33,8 @@ test('a single read of an unwritten value suggests another initial state', () =>
 
 test('no such hint when it takes several operations', () => {
   expect(hintsOn([...wrote, ...read('null')])).toEqual([]);
+  const added = ['0 invoke add 1', '0 ok add 1'];
+  expect(hintsOn([...added, ...read('2'), ...added], { spec: 'counter' })).toEqual([]);
 });
 
 test('suggests independent keys if all requests are pairs of a key and null', () => {

@@ -115,6 +115,7 @@ const examples: Readonly<Partial<Record<SpecName, readonly ViolationExample[]>>>
   ],
   counter: [
     ['more than was added', ['add 1 → 1', 'read null → 2', 'add 1 → 1'], 'future-read', [], [2]],
+    ['more than is ever added', ['add 1 → 1', 'read null → 3', 'add 1 → 1'], 'non-linearizable', [], [2]],
     ['less than was added', ['add 1 → 1', 'read null → 1', 'read null → 0'], 'stale-read', [], [4]],
     [
       'less than somebody saw before',
