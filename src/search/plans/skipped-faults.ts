@@ -66,14 +66,21 @@ export function withSkippedFaults(system: System, { run, result }: CheckedRun): 
   const unfinished = whyUnfinished(run.plan.scenario?.steps ?? presetNamed(system, run.plan.preset).steps ?? [], run);
   const steps = [...describeMissedSteps(run, skipped), ...(unfinished === undefined ? [] : [unfinished])];
   if (run.plan.scenario?.migrated !== undefined) steps.push(run.plan.scenario.migrated);
-  if (skipped.length + steps.length === 0) return { run, result };
+  const implied = impliedKinds(run.plan, skipped);
+  if (skipped.length + steps.length + implied.length === 0) return { run, result };
   const claimResult = {
     ...result.claimResult,
     ...(skipped.length > 0 && { skippedFaults: skipped }),
+    ...(implied.length > 0 && { impliedFaults: implied }),
     ...(steps.length > 0 && { caveats: [...(result.claimResult.caveats ?? []), ...steps] }),
   };
   const reason = unfinished ?? (isUntested ? NO_FAULT : whyDefaultsLack(system, run.plan, skipped));
   return { run, result: { ...result, claimResult: reason ? untestedResult(claimResult, reason) : claimResult } };
+}
+
+function impliedKinds({ faults }: Plan, skipped: readonly SkippedFault[]): readonly FaultKind[] {
+  const occurred = new Set(faults.map(({ kind }) => kind)).difference(new Set(skipped.map(({ kind }) => kind)));
+  return [...new Set([...occurred].flatMap((kind) => definitionOf(kind).allowedBy ?? [])).difference(occurred)];
 }
 
 /** Nobody chose the default faults, so a note that one is missing would not be read. */

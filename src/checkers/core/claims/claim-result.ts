@@ -186,6 +186,8 @@ export interface ClaimResult {
   readonly caveats?: readonly string[];
   readonly excused?: readonly Excused[];
   readonly skippedFaults?: readonly SkippedFault[];
+  /** The kinds that occurred only in a narrower form, such as `partition` for a `server-partition`. */
+  readonly impliedFaults?: readonly string[];
   /** For a variant: the members of its overrides that were never called, such as `Replica.merge`. */
   readonly uncalledOverrides?: readonly string[];
   /** For a test with the fault `lost-call`: the distinct calls between its servers. */

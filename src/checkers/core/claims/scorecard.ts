@@ -162,10 +162,11 @@ export class ScoreTally {
         requests: (known?.requests ?? 0) + requests,
       });
     }
-    const { skippedFaults = [], uncalledOverrides = [] } = claimResult;
+    const { skippedFaults = [], impliedFaults = [], uncalledOverrides = [] } = claimResult;
     this.#uncalled = uncalledOverrides.filter((name) => this.#uncalled?.includes(name) ?? true);
     for (const skipped of skippedFaults) if (!this.#skipped.has(skipped.kind)) this.#skipped.set(skipped.kind, skipped);
     for (const kind of faults) if (skippedFaults.every((skipped) => skipped.kind !== kind)) this.#injected.add(kind);
+    for (const kind of impliedFaults) this.#injected.add(kind);
     for (const { kind, count, effect } of claimResult.faultEffects ?? []) {
       const sum = this.#effects.get(kind) ?? { count: 0, effect };
       this.#effects.set(kind, { kind, count: sum.count + count, effect: effect === 'none' ? sum.effect : effect });

@@ -212,3 +212,12 @@ test('a fault that the runner skipped has the recorded reason, and does not coun
   ]);
   expect(faultIntervals(history)).toEqual([]);
 });
+
+test('a search has not skipped partitions if one of its runs had a partition between servers', () => {
+  const [system, options] = scripted('server-partition', { target: { servers: ['s1'] }, others: ['s2'] });
+  const { result } = withSkippedFaults(system, simulatePlan(system, drawPlan(system, { ...options, seed: 1 })));
+  const skippedFaults = [{ kind: 'partition', reason: 'never chosen' }];
+  const without = { seed: 2, claimResult: { ...result.claimResult, impliedFaults: [], skippedFaults } };
+  expect(scoreRuns([without]).skippedFaults).toEqual(skippedFaults);
+  expect(scoreRuns([without, { seed: 1, claimResult: result.claimResult }]).skippedFaults).toBeUndefined();
+});
