@@ -33,7 +33,7 @@ const DAILY: Readonly<Record<string, CommandEntry>> = {
   },
   list: { summary: 'list systems, faults and incidents', load: async () => (await import('./commands/list.ts')).LIST },
   tour: {
-    summary: 'show the price of each CAP choice, in a minute',
+    summary: "find four bugs, and show each CAP choice's price",
     load: async () => (await import('./commands/tour.ts')).TOUR,
   },
 };

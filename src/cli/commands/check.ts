@@ -38,6 +38,7 @@ export const CHECK: CommandDefinition = {
       'decompressed, and - is standard input, which is checked as it arrives',
   ],
   options: ['workload', 'guarantee', ...optionNames(CHECK_OPTIONS), 'workers', 'out', 'json', 'module'],
+  help: { workload: 'the operations and their guarantees (see docs/reference/workloads.md)' },
   examples: [
     'capcheck check run.jsonl --workload lin-kv',
     'capcheck check run.jsonl --spec register           is it linearizable?',

@@ -101,7 +101,6 @@ export const MAELSTROM: CommandDefinition<'seeds'> = {
   options: [...RUN_NAMES.filter((name) => !FILE_NAMES.includes(name)), ...optionNames(PROGRAM_OPTIONS)],
   unlisted: [FOR_CAMPAIGNS],
   help: {
-    workers: 'maximum number of threads; does not affect the result (default: one per core)',
     shard: 'split the runs into n shards, run only shard i, and save it in --out; combine them with `capcheck merge`',
     save: 'save the case, history and logs of every failing run and the last passing run (default with one seed)',
   },

@@ -73,7 +73,11 @@ export const RUN: CommandDefinition<'seeds'> = {
   argument: ['[system...]', 'a test file, or system or store names (see `capcheck list`)'],
   options: [...RUN_NAMES, ...optionNames(PROGRAM_OPTIONS), 'experiment', 'updateBaseline'],
   unlisted: [FOR_CAMPAIGNS, FOR_LIVE_RUNS, FOR_PROGRAMS],
-  help: { seeds: 'inclusive range of seeds; a default run uses fewer if it has many presets or long runs' },
+  help: {
+    seeds:
+      'inclusive range of seeds; a default run uses fewer for many presets or long runs, and more in a deep search',
+    workers: `${SEARCH_OPTIONS.workers.help}. In an atomicity test, the number of copies of the service (default: 1)`,
+  },
   defaults: { seeds: `1..${DEFAULT_SEEDS}` },
   slowDefaults: { seeds: `1..${DEFAULT_SLOW_SEEDS}` },
   examples: [

@@ -65,7 +65,7 @@ export const SEARCH_OPTIONS = inGroup('Seeds and search:', {
   guarantee: repeated(text('--guarantee <name>', 'consider only this guarantee')),
   workers: integerOption(
     '--workers <n>',
-    'maximum number of threads; does not affect the result (default: one per core). In an atomicity test, the number of copies of the service (default: 1)',
+    'maximum number of threads; does not affect the result (default: one per core)',
     MAX_WORKERS,
   ),
   maxTime: value(
