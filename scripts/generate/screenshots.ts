@@ -22,21 +22,22 @@ const SHOTS = [
 const COMMANDS = [
   ['tour', '--workers', '1'],
   // No page of the tour has a proof that no linearization exists.
-  ['replay', pathOf('histories/synod/ignores-accepted.case.json')],
-  ['run', pathOf('examples/async-raft/test.ts'), '--bail'],
-  ['run', pathOf('examples/payments/payments.ts'), '--bail'],
+  ['replay', 'histories/synod/ignores-accepted.case.json'],
+  ['run', 'examples/async-raft/test.ts', '--bail'],
+  ['run', 'examples/payments/payments.ts', '--bail'],
 ];
 const VIEWPORT = { width: 1280, height: 900 };
 const MARGIN = 10;
 
-const cwd = mkdtempSync(join(tmpdir(), 'capcheck-screenshots-'));
-const reports = join(cwd, 'reports');
+const reports = mkdtempSync(join(tmpdir(), 'capcheck-screenshots-'));
 const browser = await chromium.launch({
   executablePath: '/usr/bin/chromium',
   args: ['--no-sandbox'],
 });
 try {
-  for (const command of COMMANDS) spawnSync(process.execPath, [pathOf('dist/cli/main.js'), ...command], { cwd });
+  // A page shows the whole path of a source file that is outside the working directory.
+  for (const command of COMMANDS)
+    spawnSync(process.execPath, ['dist/cli/main.js', ...command, '--out', reports], { cwd: pathOf('') });
   for (const { image, page: pattern, from, to } of SHOTS) {
     const file = readdirSync(reports, { recursive: true, encoding: 'utf8' }).find((name) => pattern.test(name));
     if (file === undefined) throw new Error(`no page matches ${pattern}`);
@@ -57,5 +58,5 @@ try {
   }
 } finally {
   await browser.close();
-  rmSync(cwd, { recursive: true });
+  rmSync(reports, { recursive: true });
 }

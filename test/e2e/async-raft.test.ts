@@ -29,6 +29,7 @@ test("the default search finds Figure 8 in async code, the case replays, and the
   writeFileSync(join(cwd, 'raft.ts'), source.replace(buggy!, fixed!));
   // A new folder, so that the earlier failure isn't tried again under many timings.
   const seed = Number(/under default, seed (\d+):/.exec(search.out)![1]);
+  expect(TUTORIAL, 'the run that the tutorial describes').toContain(`under default, seed ${seed}:`);
   const rerun = await capcheck(`run test.ts --seeds ${seed}..${seed + 3} --workers 1 --out fixed`);
   expect(rerun).toMatchObject({ code: 0, out: expect.stringContaining('my-raft: holds (4 runs') });
 });

@@ -127,8 +127,8 @@ function describeRecheck({ system, plan }: Subject, rechecked: Rechecked): strin
   if (verdict === 'unknown' && passed === runs) return `${gone}, but they lacked the recorded faults.\n${advice}`;
   if (verdict === 'unknown') return `${gone}; the others ended in an error, or had no verdict on ${guarantee}.`;
   const outcome = verdict === 'holds' ? `${guarantee} holds` : `none violated ${guarantee}, but none tested it either`;
-  const others = `\nIn ${countOf(missed, 'further run')}, an event that the case waits for did not occur.`;
-  return `${gone}: ${outcome}.${missed > 0 ? others : ''}`;
+  const others = `In ${countOf(missed, 'further run')}, an event that the case waits for did not occur.`;
+  return [`${gone}: ${outcome}.`, ...(missed > 0 ? [others] : []), ...(missed > runs ? [advice] : [])].join('\n');
 }
 
 async function report(
