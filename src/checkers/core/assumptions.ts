@@ -1,6 +1,6 @@
 // The one rule for what a check has proven, given what it took for granted.
 import type { Guessed } from '../../history/assumption.ts';
-import type { Assumption, Unknown, Verdict, VerdictKind, Violated } from './verdict.ts';
+import type { Anomaly, Assumption, Unknown, Verdict, VerdictKind, Violated } from './verdict.ts';
 
 /**
  * Adds assumptions to a verdict, and returns what is proven without them.
@@ -65,4 +65,11 @@ function doubted(verdict: Verdict, { text, advice, otherwise }: Guessed<VerdictK
   const stop = suspected.message.endsWith('.') ? '' : '.';
   const reason = `it is violated only if ${text}. Under that guess: ${suspected.message}${stop} ${advice}`;
   return { verdict: 'unknown', exercised, reason, suspected };
+}
+
+/** Rewords the anomaly that a guess would prove, also where the reason quotes it. */
+export function withSuspected(verdict: Unknown, reword: (suspected: Anomaly) => Anomaly): Unknown {
+  if (verdict.suspected === undefined) return verdict;
+  const suspected = reword(verdict.suspected);
+  return { ...verdict, suspected, reason: verdict.reason.replace(verdict.suspected.message, () => suspected.message) };
 }

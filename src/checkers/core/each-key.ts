@@ -2,7 +2,7 @@ import { identityOf } from '../../history/canonical.ts';
 import { History, type Invocation } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.generated.ts';
 import { cite, type Sentence, sentence, sentenceOf } from '../../history/text/sentence.ts';
-import { withAssumptions } from './assumptions.ts';
+import { withAssumptions, withSuspected } from './assumptions.ts';
 import { addCounts } from './counts.ts';
 import type { Guarantee } from './guarantee.ts';
 import { ifViolated, type IncrementalCheck } from './online/incremental-check.ts';
@@ -146,10 +146,11 @@ function citeKeys(results: readonly KeyResult[]): string {
 
 function reasonFor(kind: 'unknown' | 'vacuous', results: readonly KeyResult[]): Pick<Unknown, 'reason' | 'suspected'> {
   const first = results.find(({ verdict }) => verdict.verdict === kind)!;
-  const { reason, suspected } = first.verdict as Unknown;
-  if (suspected === undefined) return { reason: `${citeKeys([first])}: ${reason}` };
-  const keyed = { ...suspected, ...onKey(first.key, suspected) };
-  return { reason: keyed.message + reason.slice(suspected.message.length), suspected: keyed };
+  const { reason, suspected } = withSuspected(first.verdict as Unknown, (one) => ({
+    ...one,
+    ...onKey(first.key, one),
+  }));
+  return suspected === undefined ? { reason: `${citeKeys([first])}: ${reason}` } : { reason, suspected };
 }
 
 /** Lists each assumption once, with the keys that it applies to. A key's verdict has settled its guesses already. */

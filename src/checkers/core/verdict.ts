@@ -128,7 +128,7 @@ export interface Unknown {
   readonly exercised: Exercised;
   /** Which budget ran out and how far the check got, or the guess and what decides it. */
   readonly reason: string;
-  /** The anomaly that a guess would prove. `reason` begins with its message. */
+  /** The anomaly that a guess would prove. `reason` quotes its message. */
   readonly suspected?: Anomaly;
 }
 

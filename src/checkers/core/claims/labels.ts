@@ -5,6 +5,7 @@ import { formatParts, type Part } from '../../../history/text/part.ts';
 import type { Sentence } from '../../../history/text/sentence.ts';
 import type { Vocabulary } from '../../../history/text/vocabulary.ts';
 import { Wording } from '../../../history/text/wording.ts';
+import { withSuspected } from '../assumptions.ts';
 import type { Anomaly, CycleEdge, Verdict } from '../verdict.ts';
 
 /** The history metadata that labelling needs. */
@@ -56,14 +57,7 @@ export function labelSentence<Text extends Sentence>(text: Text, source: LabelSo
 
 /** Replaces the parts of every sentence in a verdict's anomalies. */
 export function mapParts(verdict: Verdict, replace: (part: Part) => Part): Verdict {
-  if (verdict.verdict === 'unknown' && verdict.suspected !== undefined) {
-    const suspected = mapSentence(verdict.suspected, replace);
-    return {
-      ...verdict,
-      suspected,
-      reason: suspected.message + verdict.reason.slice(verdict.suspected.message.length),
-    };
-  }
+  if (verdict.verdict === 'unknown') return withSuspected(verdict, (suspected) => mapSentence(suspected, replace));
   if (verdict.verdict !== 'violated') return verdict;
   const map = (text: Sentence): Sentence => mapSentence(text, replace);
   const mapEdge = (edge: CycleEdge): CycleEdge => ({ ...edge, because: map(edge.because) });

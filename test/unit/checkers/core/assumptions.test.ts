@@ -1,13 +1,18 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { resultOfCheck, underGuesses } from '../../../../src/actions/check/check.ts';
 import { withAssumptions } from '../../../../src/checkers/core/assumptions.ts';
 import { checkGuarantees } from '../../../../src/checkers/core/claims/check-claim.ts';
+import { forEachKey } from '../../../../src/checkers/core/each-key.ts';
 import { verdictOf } from '../../../../src/checkers/core/verdict.ts';
 import { prepareJob } from '../../../../src/cli/check/prepare-job.ts';
 import { publicAssume as assume } from '../../../../src/checkers/core/public-assume.ts';
 import { historyFrom } from '../../../../src/history/read.ts';
 import { sentence } from '../../../../src/history/text/sentence.ts';
 import { calls } from '../../../helpers/calls.ts';
+import { runCliHere } from '../../../helpers/run-cli-here.ts';
+import { temporaryFolder } from '../../../helpers/temporary-folder.ts';
 
 const VERDICTS = {
   holds: verdictOf([], { reads: 1 }),
@@ -34,6 +39,31 @@ test.each([
   const verdict = withAssumptions(VERDICTS[kind], [assumption]);
   expect(verdict.verdict).toBe(expected);
   expect(withAssumptions(verdict, [])).toEqual(verdict);
+});
+
+describe('a suspected violation keeps its condition', () => {
+  const entries = [
+    { type: 'invoke', f: 'enqueue', value: 1 },
+    { type: 'ok', f: 'enqueue', value: 1 },
+    { type: 'invoke', f: 'dequeue', value: null },
+    { type: 'ok', f: 'dequeue', value: null },
+  ].map((entry) => ({ process: 0, client: 'ann', ...entry }));
+
+  test.for([false, true])('and names the clients, with a page: %s', async (hasPage) => {
+    const folder = temporaryFolder();
+    const file = join(folder, 'queue.jsonl');
+    writeFileSync(file, entries.map((entry) => JSON.stringify(entry)).join('\n'));
+    const { out } = await runCliHere('check', file, '--workload', 'queue', ...(hasPage ? ['--out', folder] : []));
+    expect(out).toMatch(/ only if the last reads are final\. Under that guess: ann's enqueue [^.]*\. If the store/);
+  });
+
+  test('and names its key', () => {
+    const check = () => withAssumptions(VERDICTS.violated, [guess('holds')]);
+    const keyed = historyFrom(entries.map((entry) => ({ ...entry, key: 'a' })));
+    expect(forEachKey({ name: 'each', check }).check(keyed).reason).toMatch(
+      /^it is violated only if the read is final\. Under that guess: Key "?a"?: 1 is missing\. Mark it$/,
+    );
+  });
 });
 
 test('the reason has the line that decides the verdict', () => {
