@@ -15,6 +15,7 @@ import {
 } from '../helpers/campaign/campaign-tests.ts';
 import { survive } from '../helpers/campaign/kill-campaign.ts';
 import { readResults } from '../helpers/campaign/read-results.ts';
+import { writeProject } from '../helpers/project.ts';
 import { type Finished, runBuiltCli } from '../helpers/run-built-cli.ts';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';
 
@@ -61,14 +62,13 @@ test('a torn last line is detected and dropped, and its run repeated', async () 
   expect(readResults(join(cwd, 'reports')).lines).toEqual((await failing()).lines);
 });
 
-// It takes a power loss in the middle of an election, which these two seeds with few operations never have.
 test('an undetected canary: exit 255', async () => {
-  const cwd = temporaryFolder();
-  const few = ['dynamo', '--faults', 'none', '--seeds', '1..2', '--ops', '20'];
-  const { code, err } = await runBuiltCli(['campaign', ...few, '--canary', 'unsynced-promise'], { cwd });
-  expect(err).toContain(
-    'the canary spanner/unsynced-promise under ambush was not detected in 2 runs, so other failures',
-  );
+  // Counting in twos gives unique ids too, so no seed can reveal this variant.
+  const model = readFileSync(new URL('../fixtures/tickets.ts', import.meta.url), 'utf8').replace('step: 0', 'step: 2');
+  const cwd = writeProject({ 'model.ts': model });
+  const few = ['model.ts', '--faults', 'none', '--seeds', '1..2', '--ops', '20'];
+  const { code, err } = await runBuiltCli(['campaign', ...few, '--canary', 'stands-still'], { cwd });
+  expect(err).toMatch(/the canary tickets\/stands-still under \S+ was not detected in 2 runs, so other failures/);
   expect(code).toBe(255);
 });
 
