@@ -4,6 +4,7 @@ import { resolve } from 'node:path';
 import { NeedsEngineError } from '../../definition/needs-engine-error.ts';
 import type { Terminal } from '../../report/terminal.ts';
 import type { TestModule } from '../../services/load-catalogue.ts';
+import { attempt } from '../../support/attempt.ts';
 
 /** Adds the roles that have been moved so far to the modules of a search. Those of a case keep their recorded flags. */
 export type WithEngines = (modules: readonly (string | TestModule)[]) => readonly (string | TestModule)[];
@@ -14,10 +15,10 @@ export async function choosingEngines<T>(
   perform: (withEngines: WithEngines) => Promise<T>,
 ): Promise<T> {
   const rolesByFile = new Map<string, string[]>();
+  // A reference system needs no file, so it runs even if the working directory is gone.
+  const rolesOf = ({ file }: TestModule): string[] => rolesByFile.getOrInsert(attempt(() => resolve(file)) ?? file, []);
   const withEngines: WithEngines = (modules) =>
-    modules.map((one) =>
-      typeof one === 'string' ? one : supervising(one, rolesByFile.getOrInsert(resolve(one.file), [])),
-    );
+    modules.map((one) => (typeof one === 'string' ? one : supervising(one, rolesOf(one))));
   for (;;)
     try {
       return await perform(withEngines);
