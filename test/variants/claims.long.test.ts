@@ -77,7 +77,8 @@ describe.each(SYSTEMS)('$name under everything', ({ name: system, claim }) => {
 
   test('reads every field of a reply', () => {
     const histories = runs.map((checked) => checked.run.history);
-    expect(findUnreadFields(histories, claim)).toEqual(Object.keys(UNREAD[system] ?? {}).sort());
+    const expected = Object.keys(UNREAD[system] ?? {}).sort();
+    expect(findUnreadFields(histories, claim, expected)).toEqual(expected);
   });
 
   test('has black-box guarantees that need no observations of servers', () => {

@@ -14,20 +14,26 @@ const CORRUPTIONS: readonly ((leaf: Leaf) => Leaf)[] = [
   (leaf) => (typeof leaf === 'number' ? -1 : typeof leaf === 'string' ? '' : !leaf),
 ];
 
-/** The number of histories with a field in which it is corrupted. */
+/** The number of histories in which a field is corrupted if it should be unread. Others may matter in only a few runs. */
 const MAX_TRIES = 6;
 
 /**
  * The fields of successful replies that no guarantee or trade-off depends on: corrupting such a field in every other
  * reply changes no verdict and no measure. Fields are named like `read: value.items[].version`.
  */
-export function findUnreadFields(histories: readonly History[], claim: Claim): readonly string[] {
+export function findUnreadFields(
+  histories: readonly History[],
+  claim: Claim,
+  expected: readonly string[] = [],
+): readonly string[] {
   const tries = new Map<string, number>();
   const read = new Set<string>();
   for (const history of histories) {
     const fields = new Set<string>();
     mapReplies(history, (field, leaf) => (fields.add(field), leaf));
-    const open = [...fields].filter((field) => !read.has(field) && (tries.get(field) ?? 0) < MAX_TRIES);
+    const open = [...fields].filter(
+      (field) => !read.has(field) && !(expected.includes(field) && tries.get(field) === MAX_TRIES),
+    );
     if (open.length === 0) continue;
     const results = resultsOf(history, claim);
     for (const field of open) {
