@@ -2,7 +2,7 @@
 import { HistoryError } from '../../history/history-error.ts';
 import { unitInName, wordsOfName } from '../../history/mapping/durations.ts';
 import { clientsTakeTurns } from '../../history/proposals/times.ts';
-import { flagOf } from '../../history/text/plain-text.ts';
+import { countOf, flagOf } from '../../history/text/plain-text.ts';
 import { type Fields, plainValue } from '../../history/text/values.ts';
 import { UsageError } from '../../support/errors.ts';
 import {
@@ -111,7 +111,8 @@ export async function adviseOnFile(
 
   if (working.length > 1) lines.push('the file can be read in several ways, and only you know which is meant:');
   for (const reading of shown) lines.push(`${when(reading)}try: ${checkCommand(file, reading.options)}`);
-  if (working.length > shown.length) lines.push(`${working.length - shown.length} more readings mix these conditions.`);
+  if (working.length > shown.length)
+    lines.push(`Mixing these conditions gives ${countOf(working.length - shown.length, 'more reading')}.`);
 
   // If the likeliest reading fails, the user must not take another for the only one.
   const [likeliest] = all;

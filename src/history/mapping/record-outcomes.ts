@@ -122,9 +122,9 @@ export class RecordOutcomes {
       Object.assign(record, { value: null, result: undefined, error: undefined });
       return 'ok';
     }
-    // A read has no effect either way.
-    if (meaning === 'not-found' || !isRead || !/^(?:read|get)$/.test(String(record['f'])))
-      this.unsure.set(word, meaning);
+    // A read has no effect, however it failed.
+    if (meaning === 'failed' && /^(?:read|get)$/.test(String(record['f']))) return 'fail';
+    this.unsure.set(word, meaning);
     return 'info';
   }
 

@@ -170,7 +170,7 @@ function readingsOfWords(
         sure,
         ...others.map((word) => [...sure, word]),
         ...(sure.length === 0 ? [] : others.map((word) => [word])),
-        ...(open.length === 1 && sure.length === 1 ? [[]] : []),
+        ...(sure.length > 0 && (open.length === 1 || !hasReplies(proposal)) ? [[]] : []),
         ...(sure.length > 1 ? sure.map((word) => [word]) : []),
       ];
   return (words.length === 0 ? [] : successes).map((good) => {
@@ -181,6 +181,14 @@ function readingsOfWords(
     if (prefix === IN_RESULT) clauses.unshift(`${name} says how each call ended`);
     return renaming(pairs, clauses.length === 0 ? undefined : clauses.join(', '));
   });
+}
+
+/** Without reads and results, nothing shows that any call has succeeded. */
+function hasReplies(proposal: RoleProposal): boolean {
+  const fOf = proposal.wordsOf('f');
+  return (
+    proposal.cells(proposal.nameOf('result')).length > 0 || proposal.rows.some((row) => READS.test(fOf(row) ?? ''))
+  );
 }
 
 /** The rows of calls that are not known to have failed. */

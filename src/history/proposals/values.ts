@@ -3,7 +3,7 @@ import { isPlainObject } from '../canonical.ts';
 import { AS_JSON, EXPECTED, READS, UPDATES } from '../mapping/mapping.ts';
 import { fromJsonText } from '../mapping/rename-fields.ts';
 import type { Fields } from '../text/values.ts';
-import { soundRows } from './outcomes.ts';
+import { asOutcome, mayBeOutcome, soundRows } from './outcomes.ts';
 import { ignoringColumns, isDate, itemTexts, mapping, type RoleProposal } from './proposal.ts';
 import { isRising } from './times.ts';
 import { usualField } from './vocabulary.ts';
@@ -117,6 +117,7 @@ export function proposeValues(proposal: RoleProposal, operations: readonly strin
       const readings = [best, ...rivals].map(({ name }) =>
         mapping(name, field, isSure ? undefined : conditionOf(name)),
       );
+      if (!isSure && mayBeOutcome(proposal, best.name)) readings.push(asOutcome(proposal, best.name));
       // An increment needs no argument, and the reads may all have found nothing.
       if (!isSure && (least > 0 || READS.test(f)) && f !== 'generate') readings.push(ignoringColumns(best.name));
       proposal.add({ readings });

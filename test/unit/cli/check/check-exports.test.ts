@@ -106,8 +106,9 @@ test.each([
   const first = await check(name, flags);
   expect([2, 254]).toContain(first.code);
   expect(first.text).toContain(row);
-  const words = (/try: npx capcheck (.*=fail.*)/.exec(first.text) ??
-    /try: npx capcheck (.*)/.exec(first.text))![1]!.match(/'[^']*'|\S+/g)!;
+  // Where the outcome of a write is open, the verdict is that of a definite failure.
+  const ofFailure = row.endsWith('info') ? /try: npx capcheck (.*=fail.*)/.exec(first.text) : null;
+  const words = (ofFailure ?? /try: npx capcheck (.*)/.exec(first.text))![1]!.match(/'[^']*'|\S+/g)!;
   expect(await runCliHere(...words.map((word) => word.replaceAll("'", '')))).toMatchObject({ code });
 });
 
