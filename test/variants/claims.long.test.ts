@@ -19,7 +19,7 @@ const OF_ONE_FAULT = ['timely-evacuation', 'regional-refusal', 'regional-availab
 /** The small sample can fall below a third by chance; then this one decides. */
 const MANY_SEEDS = 300;
 /** Any change to a model changes all of its runs, and a rare mark may then need many more seeds. */
-const MAX_MARK_SEEDS = 400;
+const MAX_MARK_SEEDS = 1_000;
 
 /** The fields of replies that no guarantee or trade-off reads, each with the reason. */
 const UNREAD: Readonly<Record<string, Readonly<Record<string, string>>>> = {

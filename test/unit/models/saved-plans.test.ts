@@ -26,6 +26,11 @@ test.each(['kafka-clogged-last-replica', 'kafka-clogged-last-replica-after-pause
   },
 );
 
+test('kafka recovers from the log with the latest epoch, although another is as long', () => {
+  const { run } = expectRun(readPlan('kafka-diverged-recovery'), keepsClaim);
+  expect(run.coverage['kafka: a later epoch outranks a log that is as long']).toBeGreaterThan(0);
+});
+
 test('dynamodb replaces a leader that can send but not receive within its failover time', () => {
   const { result } = expectRun(readPlan('dynamodb-deaf-leader'), keepsClaim);
   expect(result.claimResult.guarantees.find(({ name }) => name === 'majority-serves')?.verdict.verdict).toBe('holds');
