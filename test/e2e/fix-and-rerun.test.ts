@@ -64,7 +64,7 @@ test('a replay tells an edit that only changes the timing from a fix', async () 
     out: expect.stringMatching(/^gone in (\d+) of \1 runs .*: unique-ids holds/),
   });
   expect(statuses()).toEqual(['fixed']);
-  const { recheck } = JSON.parse((await capcheck(`${replay} --json`)).out) as ReplayDocument;
+  const { recheck } = parseResult('replay', (await capcheck(`${replay} --json`)).out) as ReplayDocument;
   expect(recheck).toMatchObject({ guarantee: 'unique-ids', verdict: 'holds', passed: recheck!.runs });
 });
 

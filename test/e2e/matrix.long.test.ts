@@ -1,12 +1,12 @@
 // One buggy register, under each runner, goes through the same commands with the same flags and the same assertions.
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { Ajv } from 'ajv';
 import { describe, expect, test } from 'vitest';
 import type { ShrinkDocument } from '../../src/actions/cases/shrink.ts';
 import type { RunDocument } from '../../src/report/reporters/json.ts';
 import { readCaseFile } from '../../src/search/cases/case-file.ts';
 import { parseXml, type XmlElement } from '../helpers/parse-xml.ts';
+import { parseResult } from '../helpers/parse-result.ts';
 import { type Finished, runBuiltCli } from '../helpers/run-built-cli.ts';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';
 
@@ -18,15 +18,9 @@ const RUNNERS = [
 ];
 
 const GUARANTEE = 'linearizable-register';
-const ajv = new Ajv({ strict: false }).addSchema(
-  JSON.parse(readFileSync('histories/schema/result.schema.json', 'utf8')) as object,
-  'result',
-);
 
-/** Parses the output of a command's `--json`, which must match the schema for that command. */
-function parseResult(command: 'run' | 'replay' | 'shrink', text: string): unknown {
-  const document: unknown = JSON.parse(text);
-  expect(ajv.validate(`result#/definitions/${command}`, document), ajv.errorsText()).toBe(true);
+function parseViolation(command: 'run' | 'replay' | 'shrink', text: string): unknown {
+  const document = parseResult(command, text);
   expect(document).toMatchObject({ verdict: 'violated' });
   return document;
 }
@@ -66,7 +60,7 @@ describe.each(RUNNERS)('$runner', ({ runner, file, mode }) => {
       ],
       ...reporters.flatMap((reporter) => ['--reporter', reporter]),
     );
-    const { results, failures } = parseResult('run', read('run.json')) as RunDocument;
+    const { results, failures } = parseViolation('run', read('run.json')) as RunDocument;
     expect(results).toMatchObject([{ system: 'register', preset: 'kill' }]);
     const { guarantee, caseFile, reproduce } = failures[0]!;
     expect(guarantee).toBe(GUARANTEE);
@@ -79,11 +73,11 @@ describe.each(RUNNERS)('$runner', ({ runner, file, mode }) => {
     expect(new Set(plan.faults.map(({ kind }) => kind))).toEqual(new Set(['crash']));
 
     const replayed = await capcheck(1, ...reproduce.split(' ').slice(2), '--json');
-    parseResult('replay', replayed.out);
+    parseViolation('replay', replayed.out);
 
     const limits = ['--max-runs', '8', '--workers', '1'];
     const shrinking = await capcheck(1, 'shrink', caseFile!, '--module', module, ...limits, '--json');
-    const shrunk = parseResult('shrink', shrinking.out) as ShrinkDocument;
+    const shrunk = parseViolation('shrink', shrinking.out) as ShrinkDocument;
     expect(shrunk.after.faults + shrunk.after.operations).toBeLessThan(shrunk.before.faults + shrunk.before.operations);
     expect(readCaseFile(resolve(cwd, shrunk.caseFile)).plan.faults).toHaveLength(shrunk.after.faults);
     // The bug needs a crash.

@@ -16,7 +16,8 @@ import { caseCommand, commandLine } from '../../report/command-line.ts';
 import { describeDeadServers } from '../../report/html/faults.ts';
 import { type FailureCase, isPrice, isViolated } from '../../report/html/report-view.ts';
 import { writeReportPage } from '../../report/html/write-report.ts';
-import type { ResultEntry } from '../../report/reporters/json.ts';
+import type { ResultEntry, TestEntry } from '../../report/reporters/json.ts';
+import { composeProfile } from '../../report/reporters/json-measures.ts';
 import { describeFailure } from '../../report/reporters/text/failure-text.ts';
 import { caseName, nameSetting, replayCommand } from '../../report/reporters/text/reproduce.ts';
 import { formatScore, noteLines, notesOf } from '../../report/reporters/text/scorecard.ts';
@@ -240,7 +241,7 @@ function suggestNext(
 }
 
 /** The output of `capcheck replay --json`. Similar to `run --json`, but for a single plan. */
-export interface ReplayDocument {
+export interface ReplayDocument extends Pick<TestEntry, 'profile' | 'delays'> {
   readonly verdict: ResultEntry['verdict'];
   readonly standing: ClaimSummary['standing'];
   readonly codeVersion: string;
@@ -259,17 +260,20 @@ export interface ReplayDocument {
 function formatDocument(
   subject: Subject,
   { runs, shown: { run, result }, isSame }: Replayed,
-  {
+  summary: ClaimSummary,
+  extras: Pick<ReplayDocument, 'verdict' | 'page' | 'recheck'>,
+): string {
+  const {
     standing,
     choice: _choice,
     halves: _halves,
     operations: _operations,
     hasOpenFailure: _open,
     cells: _cells,
+    profile: _profile,
+    delays,
     ...score
-  }: ClaimSummary,
-  extras: Pick<ReplayDocument, 'verdict' | 'page' | 'recheck'>,
-): string {
+  } = summary;
   const { digest, events } = run;
   const { system, variant, preset, outsideFaultModel, seed } = result;
   const setting = { system, variant, preset, outsideFaultModel, seeds: { first: seed, last: seed } };
@@ -282,6 +286,8 @@ function formatDocument(
     digest,
     events,
     results,
+    profile: composeProfile(summary),
+    delays: delays ?? null,
   };
   return `${JSON.stringify(document, undefined, 2)}\n`;
 }
