@@ -4,6 +4,7 @@ import { expect, test } from 'vitest';
 import type { ReplayDocument } from '../../src/actions/cases/replay.ts';
 import type { Plan } from '../../src/definition/plan.ts';
 import { between, everyMatch, rowsOf, textOf } from '../helpers/report/html.ts';
+import { parseResult } from '../helpers/parse-result.ts';
 import { runBuiltCli } from '../helpers/run-built-cli.ts';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';
 
