@@ -16,7 +16,8 @@ interface LockOptions {
 }
 
 interface LockRequest extends Lock {
-  grant(): void;
+  /** Returns false if the callback threw, which in Node leaves the rest of the queue for the next request or release. */
+  grant(): boolean;
   reject(reason: unknown): void;
 }
 
@@ -62,16 +63,20 @@ export class LockManager {
       return signal!.aborted ? undefined : callback(lock);
     };
     // As in Node, a callback that had to wait runs in the asynchronous context of the holder that released the lock.
-    const grant = (): void => {
+    const grant = (): boolean => {
       this.#held.add(request);
       try {
         const result = signal === undefined ? callback(lock) : holdUnlessAborted();
-        if (types.isPromise(result)) return void result.finally(release).then(resolve, reject);
-        this.#held.delete(request);
-        resolve(result);
+        if (types.isPromise(result)) result.finally(release).then(resolve, reject);
+        else {
+          this.#held.delete(request);
+          resolve(result);
+        }
+        return true;
       } catch (error) {
         // Node never releases the lock of a callback that throws before it returns a promise.
         reject(error);
+        return false;
       }
     };
     const release = (): void => {
@@ -113,7 +118,7 @@ export class LockManager {
       if (next.name !== name) continue;
       if (!this.#isGrantable(next, [])) return;
       this.#pending.delete(next);
-      next.grant();
+      if (!next.grant()) return;
     }
   }
 }
